@@ -268,8 +268,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has rejected its configuration file"
-          description: "The previous configuration stays in effect until all problems listed in the log are fixed."
+          summary: "{{ $labels.instance }} has not applied all of its configuration"
+          description: "The file has an error, a value could not be applied, or a value needs a restart. The log and /configz say which."
       - alert: NexusdConfigDiffers
         expr: nexusd_mesh_config_differs > 0
         for: 30m

@@ -69,7 +69,7 @@ function Reload({ config: { file, watching, last_reload: reload } }: { config: V
           ? "In effect since the start"
           : reload.successful
             ? `Reloaded at ${moment(reload.at_ms, Date.now())}: ${names(reload.changed, 5)} changed`
-            : `The file was rejected at ${moment(reload.at_ms, Date.now())}; the previous configuration stays in effect`}
+            : `The configuration of ${moment(reload.at_ms, Date.now())} is not fully applied`}
       </p>
       <Problems lines={reload?.problems ?? []} most={50} />
       <p class="hint">
@@ -87,7 +87,7 @@ function Rejected({ found }: { found: GetRejectedConfigsResponse }) {
         .map(({ name, at_ms: atMs, problems }) => (
           <div key={name}>
             <Failure>
-              {name} rejected its file at {moment(atMs, Date.now())}; its previous configuration stays in effect
+              {name} has not applied all of its configuration of {moment(atMs, Date.now())}
             </Failure>
             <Problems lines={problems} most={5} />
           </div>

@@ -131,7 +131,7 @@ export function changeAnswer(sample: Sample | undefined, config: Config | undefi
     return { level: "bad", text: `This node is not ready: ${names(sample.reasons)}` };
   }
   if (config?.last_reload?.successful === false) {
-    return { level: "bad", text: "The configuration file was rejected" };
+    return { level: "bad", text: "The configuration is not fully applied" };
   }
   if (sample.config_differs > 0) {
     return { level: "watch", text: `${plural(sample.config_differs, "node has", "nodes have")} another configuration` };

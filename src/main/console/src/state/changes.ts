@@ -65,7 +65,7 @@ export function allChanges(seen: Change[], mesh: Mesh | undefined, config: Confi
           {
             atMs: reload.at_ms,
             level: reload.successful ? "good" : "bad",
-            text: reload.successful ? `Configuration: ${names(reload.changed)} changed` : "Configuration file rejected",
+            text: reload.successful ? `Configuration: ${names(reload.changed)} changed` : "Configuration not fully applied",
           },
         ];
   return [...seen, ...starts, ...reloads].sort((a, b) => b.atMs - a.atMs).slice(0, MOST);

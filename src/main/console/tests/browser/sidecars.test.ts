@@ -162,7 +162,7 @@ test.skipIf(SERVER === undefined)("Send tells a job, a duplicate, a refusal and 
 test.skipIf(SERVER === undefined)("another server's rejected file is shown, and its death on every screen until it is dismissed", async () => {
   writeFileSync(SHOP.server2Config, "log:\n  level: LOUD\n");
   const { page, show } = await open("config");
-  await page.getByText(/server2 rejected its file/).waitFor();
+  await page.getByText(/server2 has not applied all of its configuration/).waitFor();
   await page.getByText(/log\.level.*LOUD/).waitFor();
   await page.getByText(/The servers server1 and server2 were compared/).waitFor();
 

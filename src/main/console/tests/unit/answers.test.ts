@@ -76,7 +76,7 @@ test("starts of nodes and the last reload are changes too", () => {
   const config = { watching: true, digest: "", entries: [], last_reload: { at_ms: nowMs - 50_000, successful: false, changed: [], problems: ["x"] } };
   const joined = { atMs: nowMs, level: "good" as const, text: "c joined", node: "c" };
   const all = allChanges([joined], mesh, config, nowMs);
-  expect(all.map(({ text }) => text)).toEqual(["c joined", "Configuration file rejected", "b and a started"]);
+  expect(all.map(({ text }) => text)).toEqual(["c joined", "Configuration not fully applied", "b and a started"]);
   expect(changeAnswer(sampleWith(), config, all, nowMs).level).toBe("bad");
   expect(changeAnswer(sampleWith(), undefined, [joined], nowMs)).toEqual({ level: "good", text: "1 change in 15 min" });
   expect(changeAnswer(sampleWith({ ready: false, reasons: ["draining"] }), config, all, nowMs).text).toBe("This node is not ready: draining");

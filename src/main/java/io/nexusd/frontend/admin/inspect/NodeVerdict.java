@@ -112,7 +112,7 @@ final class NodeVerdict {
         }
         addDisk(summary);
         if (summary.getRejectedConfig()) {
-            add(Level.WATCH, "has rejected its configuration file, and runs with the values from before");
+            add(Level.WATCH, "has not applied all of its configuration; its log and /configz say why");
         }
         if (!summary.getReady()) {
             add(Level.WATCH, "not ready");

@@ -36,6 +36,6 @@ class NodeVerdictTest {
         assertThat(verdict().getFindingsList())
                 .satisfiesExactly(
                         link -> assertThat(link).contains("99% full"),
-                        file -> assertThat(file).contains("rejected its configuration"));
+                        file -> assertThat(file).contains("not applied all of its configuration"));
     }
 }
