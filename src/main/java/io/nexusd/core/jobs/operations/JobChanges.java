@@ -124,8 +124,10 @@ public final class JobChanges {
         if (!parts.replication().mayReplace(first.place().segment())) {
             return true;
         }
+        // The mark of a cancellation belongs to the place, so a cancelled job ends here, and the later ones wait for that.
         List<Job> due = store.keyQueues().sameKey(first).stream()
                 .takeWhile(job -> job.state() == State.BLOCKED
+                        && !job.isCancelled()
                         && store.keyQueues().isBeforeDisk(job)
                         && targetOf(job).isPresent())
                 .toList();
@@ -136,7 +138,9 @@ public final class JobChanges {
                 admit(successor, job.place());
             }
         }
-        store.replace(due.stream().map(Job::place).toList(), outcome -> {});
+        if (!due.isEmpty()) {
+            store.replace(due.stream().map(Job::place).toList(), outcome -> {});
+        }
         return true;
     }
 

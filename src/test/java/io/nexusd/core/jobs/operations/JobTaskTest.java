@@ -596,4 +596,29 @@ class JobTaskTest extends DispatchFixture {
                 .isEqualTo(63);
         assertThat(list(command(Verb.LIST))).hasSize(3);
     }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "1, 1"})
+    void shouldNotMoveAMarkedJobThatIsCancelled(int cancelled, int moved) {
+        group(GROUP);
+        List<Job> jobs = Stream.of("1", "2")
+                .map(number -> admit(job(
+                        JobHeaders.ORDER_KEY, "k",
+                        JobHeaders.ORDER_NUMBER, number,
+                        JobHeaders.KEEP_MS, "60000",
+                        JobHeaders.TRACKED_BY, "shop",
+                        JobHeaders.MOVES_TO, OTHER)))
+                .toList();
+        settle();
+        // A job gets the mark while its state is uncertain, and ends only after the keys have advanced.
+        Job job = jobs.get(cancelled);
+        replication.cancel(job.place().segment(), job.place().slot(), job.status());
+
+        store.keyQueues().setHeld("w", true);
+        store.advanceKeys();
+        settle();
+
+        assertThat(store.select(one -> one.id.group().equals(OTHER))).hasSize(moved);
+        assertThat(job.isOpen()).isTrue();
+    }
 }
