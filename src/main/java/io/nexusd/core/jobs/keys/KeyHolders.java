@@ -27,11 +27,13 @@ import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -48,6 +50,9 @@ public final class KeyHolders {
     private static final int MAX_DOUBLINGS = 6;
     private static final long RETRY_NS = 250_000_000L;
     private static final int CLAIM_BYTES = 750;
+
+    /** A turn of a drain stops looking for successors after this many claims in a row have found none. */
+    private static final int KEPT_PER_TURN = 32;
 
     /** With the pauses between inquiries, a node waits about a second for a claimant with more jobs. */
     private static final int MAX_CONCESSIONS = 7;
@@ -74,8 +79,14 @@ public final class KeyHolders {
     /** The claims for which something may have to be done. */
     private final Set<KeyClaim> unsettled = new LinkedHashSet<>();
 
+    /** The own claims of a draining node, in the order of their turns. No event announces that a successor is ready. */
+    private final SequencedSet<KeyClaim> kept = new LinkedHashSet<>();
+
+    /** The kept claims whose ordered jobs go on here until their successor is ready. */
+    private final Set<KeyClaim> serving = new HashSet<>();
+
     private boolean isAnnouncementDue;
-    private boolean isServingInDrain;
+    private boolean wasDraining;
 
     /** The result of {@link JobStore#vacate} in this {@link #advance}, which calls it once for all groups. */
     private Optional<Boolean> vacating = Optional.empty();
@@ -297,33 +308,58 @@ public final class KeyHolders {
 
     /** Returns whether something waits for a timeout. */
     public boolean advance() {
-        isServingInDrain = false;
         vacating = Optional.empty();
         if (claims.isEmpty()) {
             return false;
         }
-        if (peers.isDraining(peers.self())) {
+        if (wasDraining != peers.isDraining(peers.self())) {
+            wasDraining = !wasDraining;
             unsettled.addAll(claims.values());
         }
         boolean isAsking = polls.advance();
+        offerKept();
         for (KeyClaim claim : List.copyOf(unsettled)) {
             if (settle(claim)) {
                 unsettled.remove(claim);
             }
         }
-        return isAsking || !unsettled.isEmpty();
+        return isAsking || !unsettled.isEmpty() || kept.size() > KEPT_PER_TURN;
     }
 
-    /** Takes the next step, and returns whether none remains. */
-    private boolean settle(KeyClaim claim) {
-        if (isOwn(claim) && (peers.isDraining(peers.self()) || peers.placement().isOutranked() || hasWorseDisk())) {
+    private void offerKept() {
+        int misses = 0;
+        while (misses < Math.min(KEPT_PER_TURN, kept.size())) {
+            KeyClaim claim = kept.removeFirst();
+            offer(claim);
+            misses = kept.contains(claim) ? misses + 1 : 0;
+        }
+    }
+
+    /** Passes an own claim to a successor, if this node is to give it up and one is ready. */
+    private void offer(KeyClaim claim) {
+        boolean isDraining = peers.isDraining(peers.self());
+        release(claim);
+        if (isOwn(claim) && (isDraining || peers.placement().isOutranked() || hasWorseDisk())) {
             Optional<NodeId> successor = successor(claim);
             if (successor.filter(node -> mayAwait(claim, node)).isPresent()) {
-                isServingInDrain = true;
+                serving.add(claim);
             } else {
                 successor.ifPresent(node -> appoint(claim, node));
             }
         }
+        if (isDraining && isOwn(claim)) {
+            kept.add(claim);
+        }
+    }
+
+    private void release(KeyClaim claim) {
+        kept.remove(claim);
+        serving.remove(claim);
+    }
+
+    /** Takes the next step, and returns whether none remains. */
+    private boolean settle(KeyClaim claim) {
+        offer(claim);
         if (claim.node != null && peers.isMember(claim.node)) {
             claim.awaited = List.of();
             return passOn(claim);
@@ -365,11 +401,12 @@ public final class KeyHolders {
     /** A drain has reached its handover, or a later phase. */
     public void proceed(DrainPhase phase) {
         isLate = phase != DrainPhase.HANDOVER;
+        unsettled.addAll(kept);
     }
 
-    /** Whether the last {@link #advance} has kept keys here until their successor is ready. */
+    /** Whether {@link #advance} keeps keys here until their successor is ready. */
     public boolean isServingInDrain() {
-        return isServingInDrain;
+        return !serving.isEmpty();
     }
 
     /** Gives the keys to a holder that runs, and returns whether none are left. The ordered jobs move with their segments. */
@@ -621,6 +658,7 @@ public final class KeyHolders {
                     && !claim.isWanted
                     && claim.poll == 0) {
                 unsettled.remove(claims.remove(claim.group));
+                release(claim);
                 reviews.onRemoved(name);
                 ids.setHeld(claim.group, false);
                 store.keyQueues().setHeld(claim.group, false);

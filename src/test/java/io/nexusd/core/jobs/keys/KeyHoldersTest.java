@@ -6,6 +6,7 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.FakeStandby;
 import io.nexusd.core.jobs.JobFixture;
+import io.nexusd.core.jobs.Visits;
 import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
@@ -16,6 +17,7 @@ import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.KeyState;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -278,6 +280,26 @@ class KeyHoldersTest extends JobFixture {
         assertThat(claim.holder())
                 .extracting(KeyHolder::getNode, KeyHolder::getPredecessor)
                 .containsExactly("standby", "self");
+    }
+
+    @Test
+    void shouldVisitFewClaimsInEachTurnOfADrainAndPassAllOnAtOnce() {
+        IntStream.range(0, 1000)
+                .forEach(group -> holders.learn(
+                                heldBy("self", 1).setGroup("g" + group).build())
+                        .isComplete = true);
+        peers.onDraining(peer);
+        peers.onDraining(SELF);
+        holders.advance();
+
+        assertThat(new Visits(holders).during(holders::advance))
+                .allSatisfy((field, count) -> assertThat(count).as(field).isLessThan(500));
+        assertThat(holders.claims()).filteredOn(holders::isOwn).hasSize(1000);
+
+        standby.join(Rank.SERVER_WITH_DISK);
+        holders.advance();
+
+        assertThat(holders.claims()).noneMatch(holders::isOwn);
     }
 
     @Test
