@@ -19,13 +19,18 @@ import java.util.Map;
 final class LostMembers {
     private static final int MAX_LOST = 4096;
 
+    /** Longer than the mesh takes to remove a member that has failed. */
+    private static final long DETECTION_MS = 60_000;
+
+    private record Member(NodeIdentity node, long joinedAtMs) {}
+
     private record Removal(NodeIdentity node, long atMs) {}
 
-    private final Map<NodeId, NodeIdentity> members = new HashMap<>();
+    private final Map<NodeId, Member> members = new HashMap<>();
     private final Map<NodeId, Removal> lost = new BoundedMap<>(MAX_LOST);
 
-    void onUp(NodeIdentity member) {
-        members.put(member.id(), member);
+    void onUp(NodeIdentity member, long nowMs) {
+        members.put(member.id(), new Member(member, nowMs));
         lost.values().removeIf(one -> one.node().id().equals(member.id()) || isRestart(member, one.node()));
     }
 
@@ -35,13 +40,24 @@ final class LostMembers {
     }
 
     void onDown(PeerDown down, long nowMs) {
-        NodeIdentity member = members.remove(down.id());
+        Member member = members.remove(down.id());
         if (member != null
                 && down.reason() == RemovalReason.DEAD
-                && down.successor().isEmpty()) {
+                && down.successor().isEmpty()
+                && !hasReturnedElsewhere(member.node(), nowMs)) {
             forgetOld(nowMs);
-            lost.put(down.id(), new Removal(member, nowMs));
+            lost.put(down.id(), new Removal(member.node(), nowMs));
         }
+    }
+
+    /** A node may restart on another host before its failure is detected. A namesake on the same host is more likely a second node. */
+    private boolean hasReturnedElsewhere(NodeIdentity dead, long nowMs) {
+        return members.values().stream()
+                .filter(member -> nowMs - member.joinedAtMs() < DETECTION_MS)
+                .map(Member::node)
+                .anyMatch(node -> isRestart(node, dead)
+                        && node.startedAtMs() > dead.startedAtMs()
+                        && !node.mesh().host().equals(dead.mesh().host()));
     }
 
     /** Returns whether there was a node of this name. */

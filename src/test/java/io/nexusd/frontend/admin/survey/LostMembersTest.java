@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LostMembersTest {
     private final LostMembers lost = new LostMembers();
@@ -38,16 +40,32 @@ class LostMembersTest {
     void shouldForgetAMemberThatReturnsOrIsRestarted() {
         remove(node("1", "paused"), RemovalReason.DEAD);
         remove(node("2", "restarted"), RemovalReason.DEAD);
-        lost.onUp(node("1", "paused"));
-        lost.onUp(node("3", "restarted"));
+        lost.onUp(node("1", "paused"), 0);
+        lost.onUp(node("3", "restarted"), 0);
 
         assertThat(verdicts(1000)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.0.0.2, 1, 5000, 0", "10.0.0.1, 1, 5000, 1", "10.0.0.2, -1, 5000, 1", "10.0.0.2, 1, 600000, 1"})
+    void shouldForgetAServerThatHasReturnedElsewhereBeforeItsRemoval(
+            String host, long startedAtMs, long removedAtMs, int reported) {
+        NodeIdentity former = node("1", "server-0");
+        lost.onUp(former, 0);
+        lost.onUp(
+                new NodeIdentity(
+                        new NodeId("2"), "default", "server-0", new Endpoint(host, 5681), 5672, 2, "1", startedAtMs),
+                0);
+
+        lost.onDown(new PeerDown(former.id(), RemovalReason.DEAD, Optional.empty()), removedAtMs);
+
+        assertThat(verdicts(removedAtMs)).hasSize(reported);
     }
 
     @Test
     void shouldNotTakeASidecarOfTheSameHostForTheRestartOfAServer() {
         remove(node("1", "host"), RemovalReason.DEAD);
-        lost.onUp(node("2", "host").withRole(Settings.Role.SIDECAR, false));
+        lost.onUp(node("2", "host").withRole(Settings.Role.SIDECAR, false), 0);
 
         assertThat(verdicts(1000)).containsExactly("host BAD [did not answer: it was removed as dead 1 s ago]");
     }
@@ -61,7 +79,7 @@ class LostMembersTest {
     }
 
     private void remove(NodeIdentity node, RemovalReason reason) {
-        lost.onUp(node);
+        lost.onUp(node, 0);
         lost.onDown(new PeerDown(node.id(), reason, Optional.empty()), 0);
     }
 
