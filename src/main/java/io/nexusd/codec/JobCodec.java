@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Jobs and their outcomes in notes, with times as in {@link PackedCodec}. */
 public final class JobCodec {
@@ -24,10 +25,19 @@ public final class JobCodec {
 
     /** As {@link #encode}, for a node that may become their owner. */
     public static Wire.Jobs encodeForOwner(List<JobCopy> jobs, long nowNs) {
+        return withPrincipals(jobs, job -> !job.message().header(DEDUP_ID).isEmpty(), nowNs);
+    }
+
+    /** As {@link #encode}, for the node of their workers, which may make dead letters of them. */
+    public static Wire.Jobs encodeForWorkers(List<JobCopy> jobs, long nowNs) {
+        return withPrincipals(jobs, job -> true, nowNs);
+    }
+
+    private static Wire.Jobs withPrincipals(List<JobCopy> jobs, Predicate<JobCopy> needsPrincipal, long nowNs) {
         Map<Integer, String> principals = new HashMap<>();
         for (int i = 0; i < jobs.size(); i++) {
             JobCopy job = jobs.get(i);
-            if (!job.principal().isEmpty() && !job.message().header(DEDUP_ID).isEmpty()) {
+            if (!job.principal().isEmpty() && needsPrincipal.test(job)) {
                 principals.put(i, job.principal());
             }
         }

@@ -17,4 +17,9 @@ public record JobCopy(String group, Packed message, JobStatus status, String pri
     public JobId id() {
         return new JobId(group, message.source(), message.number());
     }
+
+    /** The message for a worker. Its sender stays within the node, which needs it for a dead letter. */
+    public Envelope forWorker() {
+        return message.unpack().without(JobHeaders.DEAD_LETTER_PRINCIPAL).sentBy(Sender.named(principal));
+    }
 }

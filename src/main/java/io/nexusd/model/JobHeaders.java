@@ -58,6 +58,9 @@ public final class JobHeaders {
     /** The {@link #TRACKED_BY} of its job, which is tracked again if the dead letter is retried. */
     public static final String DEAD_LETTER_TRACKED_BY = DEAD_LETTER + "tracked-by";
 
+    /** The {@linkplain JobCopy#principal principal} of its job, for a retry. Only the jobs of a dead letter keep this header, and no worker sees it. */
+    public static final String DEAD_LETTER_PRINCIPAL = DEAD_LETTER + "principal";
+
     /** The error of its last delivery. */
     public static final String DEAD_LETTER_ERROR = DEAD_LETTER + "error";
 

@@ -12,10 +12,17 @@ import java.util.function.LongSupplier;
  * What the reserved headers of a publish ask for. A text is empty if its header is absent.
  *
  * @param dueMs the wall clock before which the job does not start; 0 for none
+ * @param failedPrincipal for a dead letter, the principal of the job that has failed
  */
 public record JobOptions(
-        boolean isRequired, String resendId, long dueMs, String dedupId, String orderKey, String trackedBy) {
-    public static final JobOptions NONE = new JobOptions(false, "", 0, "", "", "");
+        boolean isRequired,
+        String resendId,
+        long dueMs,
+        String dedupId,
+        String orderKey,
+        String trackedBy,
+        String failedPrincipal) {
+    public static final JobOptions NONE = new JobOptions(false, "", 0, "", "", "", "");
 
     private static final int MAX_KEY_BYTES = 256;
     private static final long MAX_DELAY_MS = Duration.ofDays(366).toMillis();
@@ -29,8 +36,11 @@ public record JobOptions(
     /** A dead letter has the headers of its message, but no options. */
     public static JobOptions of(Envelope message) {
         Map<String, String> headers = message.headers();
-        if (headers.isEmpty() || !MessageIds.isOfApplication(message.messageId())) {
+        if (headers.isEmpty()) {
             return NONE;
+        }
+        if (!MessageIds.isOfApplication(message.messageId())) {
+            return new JobOptions(false, "", 0, "", "", "", headers.getOrDefault(JobHeaders.DEAD_LETTER_PRINCIPAL, ""));
         }
         long delayMs = parseDelayMs(headers, message.timestampMs());
         return new JobOptions(
@@ -39,7 +49,8 @@ public record JobOptions(
                 delayMs > 0 ? message.timestampMs() + delayMs : 0,
                 headers.getOrDefault(JobHeaders.DEDUP_ID, ""),
                 headers.getOrDefault(JobHeaders.ORDER_KEY, ""),
-                headers.containsKey(JobHeaders.KEEP_MS) ? headers.getOrDefault(JobHeaders.TRACKED_BY, "") : "");
+                headers.containsKey(JobHeaders.KEEP_MS) ? headers.getOrDefault(JobHeaders.TRACKED_BY, "") : "",
+                "");
     }
 
     /** The time from the publish of a message until it is due. */

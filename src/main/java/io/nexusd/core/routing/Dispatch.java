@@ -210,6 +210,7 @@ final class Dispatch {
                 : envelope.without(JobHeaders.REQUIRE_JOB)
                         .without(JobHeaders.RESEND_ID)
                         .without(JobHeaders.TRACKED_BY)
+                        .without(JobHeaders.DEAD_LETTER_PRINCIPAL)
                         .without(Repetition.HEADER);
     }
 

@@ -42,13 +42,13 @@ public final class JobPost {
             toSelf.add(new Local(note.build(), jobs));
             return;
         }
-        Wire.Jobs encoded = JobCodec.encode(jobs, peers.clock().nowNs());
+        long nowNs = peers.clock().nowNs();
         if (note.hasGrant()) {
-            note.getGrantBuilder().setJobs(encoded);
+            note.getGrantBuilder().setJobs(JobCodec.encodeForWorkers(jobs, nowNs));
         } else if (note.hasLeases()) {
-            note.getLeasesBuilder().setJobs(encoded);
+            note.getLeasesBuilder().setJobs(JobCodec.encodeForWorkers(jobs, nowNs));
         } else {
-            note.getKeysBuilder().setJobs(encoded);
+            note.getKeysBuilder().setJobs(JobCodec.encode(jobs, nowNs));
         }
         peers.send(to, note);
     }

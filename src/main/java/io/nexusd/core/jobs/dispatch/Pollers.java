@@ -175,7 +175,7 @@ public final class Pollers {
 
     private static Jobs.PolledJob polled(JobCopy job, Jobs.Poll poll, NodeId owner) {
         return new Jobs.PolledJob(
-                job.message().unpack(),
+                job.forWorker(),
                 LeaseToken.newBuilder()
                         .setGroup(job.group())
                         .setSource(job.message().source())

@@ -80,7 +80,11 @@ final class JobEdits {
                 letter.expiresNs());
         return SharedFilter.declared(stated.getOrDefault(JobHeaders.DEAD_LETTER_GROUP, ""))
                 .filter(group -> id.length() == letter.messageId().length() && Topic.matches(group.filter(), topic))
-                .map(group -> new JobCopy(group.interest(), Packed.of(message), JobStatus.NEW));
+                .map(group -> new JobCopy(
+                        group.interest(),
+                        Packed.of(message),
+                        JobStatus.NEW,
+                        stated.getOrDefault(JobHeaders.DEAD_LETTER_PRINCIPAL, "").intern()));
     }
 
     /** The job under a new number of this node, so that late reports about its earlier deliveries do not apply. Its message id stays. */

@@ -111,7 +111,7 @@ public final class JobOutlet implements JobEffects {
 
     @Override
     public void lease(long id, long handle, JobCopy job, boolean isClaimed) {
-        Envelope envelope = job.message().unpack();
+        Envelope envelope = job.forWorker();
         boolean fromPeer = !envelope.source().equals(peers.self().value());
         leases.add(new Jobs.Lease(
                 id, handle, envelope, job.deliveries(), fromPeer, job.status().error(), isClaimed));

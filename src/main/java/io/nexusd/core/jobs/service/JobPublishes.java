@@ -9,6 +9,7 @@ import io.nexusd.core.jobs.intake.PendingPublish;
 import io.nexusd.core.jobs.store.Admission;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.Packed;
@@ -43,11 +44,14 @@ final class JobPublishes {
     /** Gives the message with this index to at least one group. */
     void add(
             List<String> groups,
-            Envelope envelope,
+            Envelope routed,
             JobOptions options,
             boolean hasOtherReceivers,
             int index,
             JobBatch batch) {
+        Envelope envelope = options.failedPrincipal().isEmpty()
+                ? routed
+                : routed.with(JobHeaders.DEAD_LETTER_PRINCIPAL, options.failedPrincipal());
         UUID resendId = options.resendId().isEmpty() ? null : node.resends().idOf(envelope, options);
         if (resendId != null && node.resends().isKnown(resendId)) {
             node.resends().repeat(resendId, batch.defer(index, 0));

@@ -229,6 +229,8 @@ public final class DeadLetters {
         headers.compute(PATH_HEADER, (name, stated) -> earlier.isEmpty() ? null : String.join("#", earlier));
         String trackedBy = headers.remove(JobHeaders.TRACKED_BY);
         headers.compute(JobHeaders.DEAD_LETTER_TRACKED_BY, (name, stated) -> trackedBy);
+        String principal = original.sender().principal();
+        headers.compute(JobHeaders.DEAD_LETTER_PRINCIPAL, (name, stated) -> principal.isEmpty() ? null : principal);
         headers.put(TOPIC_HEADER, original.topic());
         headers.put(REASON_HEADER, Meters.text(failure.reason()));
         headers.put(JobHeaders.DEAD_LETTER_ID, original.messageId());

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class AdmissionsTest extends JobFixture {
-    private static final JobOptions REQUIRED = new JobOptions(true, "", 0, "", "", "");
-    private static final JobOptions DELAYED = new JobOptions(false, "", 1, "", "", "");
-    private static final JobOptions KEYED = new JobOptions(false, "", 0, "id", "", "");
+    private static final JobOptions REQUIRED = new JobOptions(true, "", 0, "", "", "", "");
+    private static final JobOptions DELAYED = new JobOptions(false, "", 1, "", "", "", "");
+    private static final JobOptions KEYED = new JobOptions(false, "", 0, "id", "", "", "");
     private final Admissions admissions = new Admissions(groups, store, room, effects, disk, rules);
     private Sender sender = Sender.UNKNOWN;
 

@@ -62,7 +62,7 @@ class ResendsTest extends JobFixture {
     @Test
     void shouldIdentifyAPublishByItsResendId() {
         assertThat(Stream.of("a", "b", "a")
-                        .map(id -> resends.idOf(message(), new JobOptions(false, id, 0, "", "", "")))
+                        .map(id -> resends.idOf(message(), new JobOptions(false, id, 0, "", "", "", "")))
                         .distinct())
                 .hasSize(2);
     }
