@@ -192,7 +192,7 @@ final class RecordWriter {
             return;
         }
         if (pending.record == null) {
-            if (deadLetters.isPresent()) {
+            if (deadLetters.isPresent() || blockedBy == null) {
                 refused(pending, pending.problem);
             }
             return;

@@ -159,6 +159,30 @@ class RecordWriterTest {
     }
 
     @Test
+    void shouldWaitForAMessageWithoutANameThatFollowsARefusedOne() {
+        RecordWriter writer = writer(Routes.withoutDeadLetters(Routes.sink("#", "{header:name}", 1)));
+        writer.open();
+        engine.refusedSize = REFUSED_SIZE;
+        Map<String, String> named = Map.of("name", "x");
+        deliver(writer, new MeshMessage("1", "a", new byte[REFUSED_SIZE], "", "", named, 1, "node"));
+        engine.store();
+        engine.confirm();
+        thread.work();
+        deliver(writer, message(2, "a", 1));
+        deliver(writer, new MeshMessage("3", "a", new byte[1], "", "", named, 3, "node"));
+
+        engine.refusedSize = -1;
+        for (int i = 0; i < 4; i++) {
+            thread.elapse();
+            engine.store();
+            engine.confirm();
+        }
+        assertThat(engine.stored.keySet()).containsExactly("1");
+        assertThat(health.state().phase()).isEqualTo(Phase.BLOCKED);
+        assertThat(health.state().problem()).contains("message 2", "no header name");
+    }
+
+    @Test
     void shouldReplaceAConnectionWithoutAnswers() {
         RecordWriter writer = writer(Routes.sink("a", "x", 1));
         writer.open();
