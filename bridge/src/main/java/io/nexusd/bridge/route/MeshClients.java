@@ -21,9 +21,6 @@ final class MeshClients {
 
     private static final long OUTBOX_BYTES = 1L << 30;
 
-    /** The pause before a denied subscription is tried again. */
-    static final long DENIED_RETRY_MS = 5000;
-
     private MeshClients() {}
 
     /**
@@ -55,7 +52,7 @@ final class MeshClients {
         return builder.connect();
     }
 
-    /** Whether a subscription that has failed may succeed later, with a renewed token or other access rules. */
+    /** Whether a call that has failed may succeed later, with a renewed token or other access rules. */
     static boolean isDenied(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return cause instanceof NexusdException refusal && refusal.isDenied();

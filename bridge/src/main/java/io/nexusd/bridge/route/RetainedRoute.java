@@ -5,8 +5,8 @@ import io.nexusd.bridge.mapping.BridgeHeaders;
 import io.nexusd.bridge.mapping.MeshMessage;
 import io.nexusd.bridge.mapping.SinkMapper;
 import io.nexusd.bridge.mapping.Skipped;
-import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.bridge.route.RouteStatus.Phase;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.ReceivedMessage;
@@ -14,6 +14,7 @@ import io.nexusd.client.RetainedVersion;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.Subscription;
 import io.nexusd.client.SubscriptionEvent;
+import io.nexusd.model.Backoff;
 import io.nexusd.model.PresentValues;
 import java.time.Duration;
 import java.util.Map;
@@ -38,6 +39,7 @@ public final class RetainedRoute implements Route, TableReader.Listener {
     private final StoredVersions versions = new StoredVersions();
     private final RecordWriter writer;
     private final TableReader reader;
+    private final Backoff backoff = RouteThread.backoff();
     /** Null until the table has been read for the first time. */
     private Subscription subscription;
 
@@ -85,11 +87,10 @@ public final class RetainedRoute implements Route, TableReader.Listener {
     private void onSubscribed(Subscription begun, Throwable failure) {
         if (failure != null) {
             reading.blocked("the daemon refuses the subscription: " + failure.getMessage());
-            if (MeshClients.isDenied(failure)) {
-                compareAfter(MeshClients.DENIED_RETRY_MS);
-            }
+            compareAfter(backoff.nextMs());
             return;
         }
+        backoff.reset();
         if (subscription != null) {
             subscription.close();
         }
@@ -108,6 +109,7 @@ public final class RetainedRoute implements Route, TableReader.Listener {
             compareAfter(OVERLOADED_MS);
         } else if (event instanceof SubscriptionEvent.Ended ended) {
             reading.blocked("the subscription has ended: " + ended.failure().getMessage());
+            compareAfter(backoff.nextMs());
         }
     }
 

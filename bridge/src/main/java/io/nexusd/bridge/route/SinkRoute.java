@@ -3,19 +3,18 @@ package io.nexusd.bridge.route;
 import io.nexusd.bridge.engine.Engine;
 import io.nexusd.bridge.mapping.MeshMessage;
 import io.nexusd.bridge.mapping.SinkMapper;
-import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.bridge.route.RouteStatus.Phase;
 import io.nexusd.client.DurableNames;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
-import io.nexusd.client.Subscription;
 import io.nexusd.client.SubscriptionEvent;
+import io.nexusd.model.Backoff;
 import io.nexusd.model.Crc64;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,24 +25,29 @@ import org.slf4j.LoggerFactory;
  */
 public final class SinkRoute implements Route {
     private static final Logger LOG = LoggerFactory.getLogger(SinkRoute.class);
-    private static final String REFUSAL = "the daemon refuses the subscription: ";
     private static final DurableNames NO_NAMES = new DurableNames(List.of(), List.of());
 
     private final RouteSettings settings;
     private final String name;
     private final RouteThread thread;
     private final Ledger ledger = new Ledger();
-    private final RouteHealth health;
+    private final RouteHealth writing;
+    /** Apart from the writer, whose successes say nothing about the subscription. */
+    private final RouteHealth subscribing;
+
+    private final Backoff backoff = RouteThread.backoff();
     private final NexusdClient client;
     private final RecordWriter writer;
-    private volatile CompletionStage<Subscription> subscription = new CompletableFuture<>();
+    /** Whether another bridge has taken the durable subscription. */
+    private boolean isReplaced;
 
     /** Starts the route. */
     public SinkRoute(BridgeSettings bridge, RouteSettings settings, Engine engine) {
         this.settings = settings;
         name = bridge.bridge().name() + "/" + settings.name();
         thread = RouteThread.start(settings.name());
-        health = new RouteHealth(settings.name());
+        writing = new RouteHealth(settings.name());
+        subscribing = new RouteHealth(settings.name() + "/subscription");
         Window window = new Window(thread, settings.windowMessages(), settings.windowBytes());
         client = MeshClients.connect(bridge.daemon(), name, settings.windowMessages(), window);
         writer = new RecordWriter(
@@ -54,7 +58,7 @@ public final class SinkRoute implements Route {
                 MeshDeadLetters.of(client, name, settings),
                 window,
                 ledger,
-                health);
+                writing);
         thread.execute(writer::open);
         if (settings.group().isEmpty()) {
             findSubscription();
@@ -98,8 +102,8 @@ public final class SinkRoute implements Route {
     }
 
     private void subscribe(Subscribe options) {
-        subscription = client.subscribeAsync(options, this::onMessage);
-        subscription.whenComplete((begun, failure) -> thread.execute(() -> onSubscribed(options, failure)));
+        client.subscribeAsync(options.onEvent(event -> onEvent(options, event)), this::onMessage)
+                .whenComplete((begun, failure) -> thread.execute(() -> onSubscribed(options, failure)));
     }
 
     private void onSubscribed(Subscribe options, Throwable failure) {
@@ -107,34 +111,30 @@ public final class SinkRoute implements Route {
             onRefused(failure, () -> subscribe(options));
             return;
         }
-        if (health.state().problem().startsWith(REFUSAL)) {
-            health.running();
-        }
-        if (!settings.group().isEmpty()) {
-            // The daemon keeps nothing for a group without members, and nobody knows whether it had another one.
+        backoff.reset();
+        subscribing.running();
+        if (isReplaced || !settings.group().isEmpty()) {
+            // Only a durable subscription reports whether the mesh has kept its messages.
             ledger.gap();
         }
     }
 
     private void onRefused(Throwable failure, Runnable retry) {
-        health.blocked(REFUSAL + failure.getMessage());
-        if (MeshClients.isDenied(failure)) {
-            thread.schedule(MeshClients.DENIED_RETRY_MS, retry);
-        }
+        subscribing.blocked("the daemon refuses the subscription: " + failure.getMessage());
+        thread.schedule(backoff.nextMs(), retry);
     }
 
     private Subscribe options() {
         return Subscribe.to(settings.filters().toArray(String[]::new))
                 .manual()
-                .inFlight(settings.windowMessages(), Duration.ZERO)
-                .onEvent(this::onEvent);
+                .inFlight(settings.windowMessages(), Duration.ZERO);
     }
 
     private void onMessage(ReceivedMessage received) {
         writer.accept(MeshMessage.of(received, received.headers()), received::acknowledge);
     }
 
-    private void onEvent(SubscriptionEvent event) {
+    private void onEvent(Subscribe options, SubscriptionEvent event) {
         if (event instanceof SubscriptionEvent.Dropped dropped) {
             ledger.lost(Dropped.QUEUE_FULL, dropped.dropped());
             ledger.expired(dropped.expired());
@@ -150,18 +150,19 @@ public final class SinkRoute implements Route {
             LOG.warn(
                     "another bridge has the same name and route; continuing without a named subscription route={}",
                     name);
-            ledger.gap();
+            isReplaced = true;
             subscribe(options());
         } else if (event instanceof SubscriptionEvent.Ended ended) {
-            health.blocked("the subscription has ended: " + ended.failure().getMessage());
+            subscribing.blocked("the subscription has ended: " + ended.failure().getMessage());
+            thread.schedule(backoff.nextMs(), () -> subscribe(options));
         }
     }
 
     @Override
     public RouteStatus status() {
-        RouteHealth.State state = health.state();
-        boolean isWaiting = state.phase() == Phase.RUNNING
-                && !subscription.toCompletableFuture().isDone();
+        RouteHealth.State subscription = subscribing.state();
+        RouteHealth.State state = subscription.phase() == Phase.BLOCKED ? subscription : writing.state();
+        boolean isWaiting = state.phase() == Phase.RUNNING && subscription.phase() == Phase.CONNECTING;
         return RouteStatus.of(
                 settings,
                 isWaiting ? new RouteHealth.State(Phase.CONNECTING, "is not subscribed yet") : state,
@@ -171,6 +172,7 @@ public final class SinkRoute implements Route {
 
     @Override
     public CompletionStage<Void> close(Duration limit) {
+        thread.execute(subscribing::closed);
         return thread.endAfter(writer.finish(limit), client);
     }
 }
