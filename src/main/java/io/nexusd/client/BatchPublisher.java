@@ -244,7 +244,7 @@ final class BatchPublisher implements Link.CallHandler {
                         Reason.UNCONFIRMED,
                         "the connection broke before the daemon answered (" + text + "); the message may be published");
             }
-        } else if (Failures.reasonOf(status) == Reason.UNAVAILABLE) {
+        } else if (!Failures.isRefusal(status)) {
             // Not sent again: the connection stays, so the time limit of a proxy would end each attempt alike.
             failBatches(
                     sent,

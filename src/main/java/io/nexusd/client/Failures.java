@@ -19,6 +19,12 @@ final class Failures {
         };
     }
 
+    /** Whether a call that ends with this status had no effect. A daemon, a proxy or a stream can fail after the effect. */
+    static boolean isRefusal(GrpcStatus status) {
+        Reason reason = reasonOf(status);
+        return reason == Reason.REJECTED || reason == Reason.DENIED;
+    }
+
     static NexusdException of(GrpcStatus status, String text) {
         return new NexusdException(reasonOf(status), text.isEmpty() ? "the call ended with " + status : text);
     }

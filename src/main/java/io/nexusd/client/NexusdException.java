@@ -8,7 +8,7 @@ public class NexusdException extends RuntimeException {
     public enum Reason {
         /** The daemon has refused the request, for example for an invalid topic. Repeating it helps only if a backlog of jobs was full, or {@link #isTemporary} holds. */
         REJECTED,
-        /** The daemon has failed to process the request. */
+        /** The daemon has failed to process the request. A publish is then {@link #UNCONFIRMED}. */
         FAILED,
         /** The credential of the client is missing or invalid, or does not have the right. */
         DENIED,

@@ -179,7 +179,8 @@ class ReconnectProtocolIT {
     @TestFactory
     List<DynamicTest> shouldKeepAMessageInDoubtWhoseCallIsCutOff() {
         return inEachLanguage((queue, daemon) -> {
-            for (GrpcStatus status : List.of(GrpcStatus.CANCELLED, GrpcStatus.DEADLINE_EXCEEDED)) {
+            for (GrpcStatus status : List.of(
+                    GrpcStatus.CANCELLED, GrpcStatus.DEADLINE_EXCEEDED, GrpcStatus.INTERNAL, GrpcStatus.UNKNOWN)) {
                 Role publisher = queue.send("job", "awaits=1 topic=held");
                 daemon.awaitCall().end(status, "cut");
                 publisher.awaitEvents("outcome", 1);
