@@ -23,6 +23,8 @@ daemon:
   key:
   # File with the token of the bridge. Not set: none.
   token-file:
+  # The app.max-payload-bytes of the daemon. A refused record within that size waits for room, and is no dead letter.
+  max-payload-bytes: 4194304
 
 # The HTTP server for /livez, /readyz, /metrics, /varz and /configz.
 admin:

@@ -251,7 +251,8 @@ final class BatchPublisher implements Link.CallHandler {
                     Reason.UNCONFIRMED,
                     "the call ended with " + status + " (" + text + "); the message may be published");
         } else {
-            failBatches(sent, Failures.reasonOf(status), text);
+            NexusdException refusal = Failures.of(status, text);
+            sent.forEach(batch -> batch.publishes().forEach(publish -> receipts.fail(publish, refusal)));
         }
     }
 

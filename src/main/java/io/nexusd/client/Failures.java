@@ -26,7 +26,10 @@ final class Failures {
     }
 
     static NexusdException of(GrpcStatus status, String text) {
-        return new NexusdException(reasonOf(status), text.isEmpty() ? "the call ended with " + status : text);
+        String stated = text.isEmpty() ? "the call ended with " + status : text;
+        return status == GrpcStatus.RESOURCE_EXHAUSTED
+                ? NexusdException.overLimit(stated)
+                : new NexusdException(reasonOf(status), stated);
     }
 
     /** The failure of a subscription whose stream has ended. */
@@ -43,6 +46,9 @@ final class Failures {
         }
         if (errorCode == GrpcStatus.PERMISSION_DENIED.code) {
             return NexusdException.forbidden(text);
+        }
+        if (errorCode == GrpcStatus.RESOURCE_EXHAUSTED.code) {
+            return NexusdException.overLimit(text);
         }
         return errorCode == GrpcStatus.UNAVAILABLE.code
                 ? NexusdException.postponed(text)

@@ -35,6 +35,7 @@ public class NexusdException extends RuntimeException {
     private final Reason reason;
     private boolean isForbidden;
     private boolean isPostponed;
+    private boolean isOverLimit;
     private boolean isNameTaken;
 
     /** Creates a failure. */
@@ -73,6 +74,17 @@ public class NexusdException extends RuntimeException {
     /** Whether the daemon has refused a publish for the moment, such as a job with too few copies. Repeating it is safe. */
     public boolean isTemporary() {
         return isPostponed || (getCause() instanceof NexusdException cause && cause.isTemporary());
+    }
+
+    static NexusdException overLimit(String message) {
+        NexusdException failure = new NexusdException(Reason.REJECTED, message);
+        failure.isOverLimit = true;
+        return failure;
+    }
+
+    /** Whether the daemon has refused a call because of a limit: of its size, of a rate, or of the room in a group, a subscription or a store. */
+    public boolean isOverLimit() {
+        return isOverLimit || (getCause() instanceof NexusdException cause && cause.isOverLimit());
     }
 
     static NexusdException nameTaken(String message) {

@@ -127,7 +127,8 @@ final class BridgeEvaluation {
                 values.get(BridgeKeys.DAEMON_CA),
                 values.get(BridgeKeys.DAEMON_CERT),
                 values.get(BridgeKeys.DAEMON_KEY),
-                values.get(BridgeKeys.DAEMON_TOKEN_FILE));
+                values.get(BridgeKeys.DAEMON_TOKEN_FILE),
+                values.get(BridgeKeys.DAEMON_MAX_PAYLOAD_BYTES));
     }
 
     private EngineSettings engine(EngineKeys engine) {

@@ -21,6 +21,7 @@ import io.nexusd.config.schema.StructuredTypes;
 import io.nexusd.config.schema.StructuredTypes.RawRule;
 import io.nexusd.config.schema.ValueTypes;
 import io.nexusd.model.Endpoint;
+import io.nexusd.model.Settings.App;
 import io.nexusd.model.Settings.Format;
 import io.nexusd.model.Settings.Level;
 import java.util.ArrayList;
@@ -76,6 +77,13 @@ final class BridgeKeys {
     static final Key<String> DAEMON_CERT = path("daemon.cert", "Certificate of the bridge, in PEM.");
     static final Key<String> DAEMON_KEY = path("daemon.key", "Private key of that certificate, in PEM.");
     static final Key<String> DAEMON_TOKEN_FILE = path("daemon.token-file", "File with the token of the bridge.");
+    static final Key<Integer> DAEMON_MAX_PAYLOAD_BYTES = Key.of(
+                    "daemon.max-payload-bytes",
+                    integer(1, 256 * MIB),
+                    BRIDGE,
+                    "The app.max-payload-bytes of the daemon. A refused record within that size waits for room, and is no dead letter.")
+            .defaultsTo(App.DEFAULT_MAX_PAYLOAD_BYTES)
+            .in("bytes");
 
     static final Key<String> ADMIN_BIND = Key.of(
                     "admin.bind", ValueTypes.address(), BRIDGE, "Address of the HTTP server for probes and metrics.")
@@ -255,6 +263,7 @@ final class BridgeKeys {
             DAEMON_CERT,
             DAEMON_KEY,
             DAEMON_TOKEN_FILE,
+            DAEMON_MAX_PAYLOAD_BYTES,
             ADMIN_BIND,
             ADMIN_PORT,
             ADMIN_HOST_NAMES,

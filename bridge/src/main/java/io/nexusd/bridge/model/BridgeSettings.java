@@ -35,7 +35,14 @@ public record BridgeSettings(
      *
      * @param addresses the daemon beside the bridge, and others for the time that it is not available
      */
-    public record Daemon(List<Endpoint> addresses, boolean tls, String ca, String cert, String key, String tokenFile) {
+    public record Daemon(
+            List<Endpoint> addresses,
+            boolean tls,
+            String ca,
+            String cert,
+            String key,
+            String tokenFile,
+            int maxPayloadBytes) {
         public Daemon {
             addresses = List.copyOf(addresses);
         }

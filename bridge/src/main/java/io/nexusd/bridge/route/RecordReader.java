@@ -7,6 +7,7 @@ import io.nexusd.bridge.engine.InboundRecord;
 import io.nexusd.bridge.engine.RefusedException;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.mapping.Decision;
+import io.nexusd.bridge.mapping.MeshLimits;
 import io.nexusd.bridge.mapping.SourceMapper;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import io.nexusd.client.Message;
@@ -64,6 +65,7 @@ final class RecordReader {
 
     private final RouteSettings settings;
     private final SourceMapper mapper;
+    private final MeshLimits limits;
     private final Engine engine;
     private final Function<Message, CompletionStage<?>> publisher;
     private final Optional<EngineDeadLetters> deadLetters;
@@ -92,6 +94,7 @@ final class RecordReader {
     RecordReader(
             RouteSettings settings,
             SourceMapper mapper,
+            MeshLimits limits,
             Engine engine,
             Function<Message, CompletionStage<?>> publisher,
             Optional<EngineDeadLetters> deadLetters,
@@ -99,6 +102,7 @@ final class RecordReader {
             RouteHealth health) {
         this.settings = settings;
         this.mapper = mapper;
+        this.limits = limits;
         this.engine = engine;
         this.publisher = publisher;
         this.deadLetters = deadLetters;
@@ -271,13 +275,18 @@ final class RecordReader {
             deadLetters.ifPresent(EngineDeadLetters::close);
             pending.isTooLarge |= cause instanceof RefusedException && pending.readBy.keepsConfirmed();
             block(pending, "the dead letter was not stored: " + cause.getMessage());
-        } else if (cause instanceof NexusdException refusal
-                && refusal.reason() == NexusdException.Reason.REJECTED
-                && !refusal.isTemporary()) {
+        } else if (cause instanceof NexusdException refusal && isFinal(refusal, pending.record)) {
             refused(pending, refusal.getMessage());
         } else {
             block(pending, String.valueOf(cause.getMessage()));
         }
+    }
+
+    /** Whether the daemon will never accept a record. A full group or subscription gets room again, and a rate allows the record later. */
+    private boolean isFinal(NexusdException failure, InboundRecord record) {
+        return failure.reason() == NexusdException.Reason.REJECTED
+                && !failure.isTemporary()
+                && !(failure.isOverLimit() && limits.admit(record));
     }
 
     private void finish(Source source, Pending pending) {

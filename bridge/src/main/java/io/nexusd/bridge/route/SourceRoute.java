@@ -1,6 +1,7 @@
 package io.nexusd.bridge.route;
 
 import io.nexusd.bridge.engine.Engine;
+import io.nexusd.bridge.mapping.MeshLimits;
 import io.nexusd.bridge.mapping.SourceMapper;
 import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
@@ -29,6 +30,7 @@ public final class SourceRoute implements Route {
         reader = new RecordReader(
                 settings,
                 new SourceMapper(bridge.bridge(), settings),
+                new MeshLimits(bridge.daemon().maxPayloadBytes()),
                 engine,
                 client::publishAsync,
                 settings.deadLetter().isEmpty()

@@ -10,6 +10,7 @@ import io.nexusd.bridge.engine.OutboundRecord;
 import io.nexusd.bridge.engine.Sink;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.engine.Table;
+import io.nexusd.bridge.mapping.MeshLimits;
 import io.nexusd.bridge.mapping.Routes;
 import io.nexusd.bridge.mapping.SourceMapper;
 import io.nexusd.bridge.model.BridgeSettings.Identity;
@@ -18,6 +19,8 @@ import io.nexusd.bridge.route.RouteStatus.Phase;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdException;
 import io.nexusd.client.NexusdException.Reason;
+import io.nexusd.client.Refusals;
+import io.vertx.grpc.common.GrpcStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +52,8 @@ class RecordReaderTest {
     private final Set<Long> confirmed = ConcurrentHashMap.newKeySet();
     private final List<OutboundRecord> deadLetters = new CopyOnWriteArrayList<>();
     private volatile int refused = -1;
+    private volatile NexusdException refusal = new NexusdException(Reason.REJECTED, "too large");
+    private int maxPayloadBytes = 4 << 20;
     /** The answer to record 10. */
     private volatile CompletableFuture<Void> answer = CompletableFuture.completedFuture(null);
 
@@ -126,7 +131,8 @@ class RecordReaderTest {
                 ? Optional.empty()
                 : Optional.of(new EngineDeadLetters("bridge/route", settings, engine));
         SourceMapper mapper = new SourceMapper(new Identity("bridge", "default", 0), settings);
-        reader = new RecordReader(settings, mapper, engine, this::publish, letters, ledger, health);
+        MeshLimits limits = new MeshLimits(maxPayloadBytes);
+        reader = new RecordReader(settings, mapper, limits, engine, this::publish, letters, ledger, health);
         thread = new Thread(reader::run);
         thread.start();
     }
@@ -134,7 +140,7 @@ class RecordReaderTest {
     private CompletionStage<?> publish(Message message) {
         int number = Integer.parseInt(new String(message.payload()));
         if (number == refused) {
-            return CompletableFuture.failedFuture(new NexusdException(Reason.REJECTED, "too large"));
+            return CompletableFuture.failedFuture(refusal);
         }
         published.add(number);
         if (number == 10) {
@@ -165,6 +171,29 @@ class RecordReaderTest {
         assertThat(deadLetters.get(0).headers()).containsValue("too large");
         assertThat(ledger.balance().confirmed()).isEqualTo(RECORDS - 1);
         assertThat(ledger.balance().deadLettered()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldMakeNoDeadLetterOfARecordForWhichTheMeshHasNoRoom() {
+        refused = 700;
+        refusal = Refusals.of(GrpcStatus.RESOURCE_EXHAUSTED, "the group is full");
+        start(Routes.source(">", "x", 1));
+        await().atMost(PATIENCE)
+                .until(() -> health.state().problem().contains("the group is full") || !deadLetters.isEmpty());
+        refused = -1;
+        await().atMost(PATIENCE).until(() -> confirmed.size() == RECORDS);
+        assertThat(deadLetters).isEmpty();
+        assertThat(published).hasSize(RECORDS).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void shouldMakeADeadLetterOfARecordAboveTheLimitOfTheDaemon() {
+        refused = 700;
+        refusal = Refusals.of(GrpcStatus.RESOURCE_EXHAUSTED, "too large");
+        maxPayloadBytes = 2;
+        start(Routes.source(">", "x", 1));
+        await().atMost(PATIENCE).until(() -> confirmed.size() == RECORDS);
+        assertThat(deadLetters).hasSize(1);
     }
 
     /** After an interruption, the engine sends everything after the first unconfirmed record again. */
