@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"time"
 )
 
 // Keeps the reason within the limit for headers.
@@ -28,6 +29,16 @@ func (r *replies) handle(ctx context.Context, request *Delivery) error {
 		return nil
 	}
 	address := replyAddress{request.Topic, topic, request.CorrelationID}
+	// The responder may change the headers.
+	deadline, hasDeadline := request.Deadline()
+	// A request without an answer comes again, unless a further attempt is of no use.
+	outcome := func(unanswered error) error {
+		isFinal := errors.Is(unanswered, ErrDenied) || errors.Is(unanswered, ErrInvalid)
+		if request.lease == nil || isFinal || (hasDeadline && deadline.Before(time.Now())) {
+			return nil
+		}
+		return unanswered
+	}
 	var reply Message
 	err := protected(func() (err error) {
 		reply, err = r.responder(ctx, request)
@@ -37,42 +48,47 @@ func (r *replies) handle(ctx context.Context, request *Delivery) error {
 	ctx = context.WithoutCancel(ctx)
 	if err != nil {
 		r.client.config.Logger.Error("nexusd: a responder has failed", append(attributesOf(err), "topic", request.Topic)...)
-		r.fail(ctx, address, err)
-		return nil
+		return outcome(r.fail(ctx, address, err))
 	}
 	reply.Topic, reply.CorrelationID = address.topic, address.id
 	pending, err := r.client.outbox.add(ctx, &reply, true, false)
 	switch {
 	case err != nil:
-		r.onUnsent(ctx, address, err)
+		return outcome(r.onUnsent(ctx, address, err))
 	case request.lease != nil:
-		r.awaitReceipt(ctx, address, pending)
+		return outcome(r.awaitReceipt(ctx, address, pending))
 	default:
-		r.unanswered.Go(func() { r.awaitReceipt(ctx, address, pending) })
+		// The failure is logged.
+		r.unanswered.Go(func() { _ = r.awaitReceipt(ctx, address, pending) })
+		return nil
 	}
-	return nil
 }
 
 // replyAddress has what is needed of a request after its responder, which may change it.
 type replyAddress struct{ requestTopic, topic, id string }
 
-func (r *replies) awaitReceipt(ctx context.Context, address replyAddress, pending Pending) {
+func (r *replies) awaitReceipt(ctx context.Context, address replyAddress, pending Pending) error {
 	if _, err := r.client.outbox.awaitOutcome(ctx, pending); err != nil {
-		r.onUnsent(ctx, address, err)
+		return r.onUnsent(ctx, address, err)
 	}
+	return nil
 }
 
-func (r *replies) onUnsent(ctx context.Context, address replyAddress, err error) {
+// onUnsent returns nil if the reason was published in place of the reply.
+func (r *replies) onUnsent(ctx context.Context, address replyAddress, err error) error {
 	r.client.config.Logger.Warn("nexusd: a reply has failed", "topic", address.requestTopic, "error", err)
 	if errors.Is(err, ErrRefused) || errors.Is(err, ErrInvalid) {
-		r.fail(ctx, address, fmt.Errorf("the reply was refused: %w", err))
+		return r.fail(ctx, address, fmt.Errorf("the reply was refused: %w", err))
 	}
+	return err
 }
 
-func (r *replies) fail(ctx context.Context, address replyAddress, cause error) {
+func (r *replies) fail(ctx context.Context, address replyAddress, cause error) error {
 	reason := strings.ToValidUTF8(cause.Error()[:min(len(cause.Error()), maxErrorBytes)], "")
 	failure := Message{Topic: address.topic, CorrelationID: address.id, Headers: map[string]string{replyErrorHeader: reason}}
-	if _, err := r.client.outbox.publish(ctx, &failure); err != nil {
+	_, err := r.client.outbox.publish(ctx, &failure)
+	if err != nil {
 		r.client.config.Logger.Warn("nexusd: the failure of a request was not published", "topic", address.requestTopic, "error", err)
 	}
+	return err
 }

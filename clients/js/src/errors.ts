@@ -25,6 +25,7 @@ export class NexusdError extends Error {
   override readonly name = 'NexusdError';
   readonly #isForbidden: boolean;
   readonly #isTemporary: boolean;
+  #isOverLimit = false;
 
   constructor(
     readonly code: ErrorCode,
@@ -46,9 +47,17 @@ export class NexusdError extends Error {
     return this.#isForbidden || this.code === 'PERMISSION_DENIED' || this.code === 'UNAUTHENTICATED';
   }
 
+  /** Whether the daemon has refused a message because of its size, a rate, or a lack of room. @internal */
+  get isOverLimit(): boolean {
+    return this.#isOverLimit;
+  }
+
   /** @internal */
   static ofRefusal(code: status, text: string): NexusdError {
-    return new NexusdError('REFUSED', text, { isDenied: code === status.PERMISSION_DENIED, isTemporary: code === status.UNAVAILABLE });
+    const options = { isDenied: code === status.PERMISSION_DENIED, isTemporary: code === status.UNAVAILABLE };
+    const refusal = new NexusdError('REFUSED', text, options);
+    refusal.#isOverLimit = code === status.RESOURCE_EXHAUSTED;
+    return refusal;
   }
 
   /** @internal */

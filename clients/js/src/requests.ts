@@ -143,6 +143,13 @@ export class Requests {
 
 type Publish = (topic: string, payload: Payload, options: PublishOptions) => Promise<unknown>;
 
+const REFUSALS = ['REFUSED', 'RESOURCE_EXHAUSTED', 'INVALID_ARGUMENT'];
+
+/** Whether the answer of a further attempt may be published. */
+function mayPass(failure: NexusdError): boolean {
+  return failure.isTemporary || failure.isOverLimit || !(failure.isDenied || REFUSALS.includes(failure.code));
+}
+
 /** Returns the handler that answers each request with the reply of a responder, or with the reason why there is none. @internal */
 export function replying(responder: Responder, contentType: string, publish: Publish): Handler {
   return async (request) => {
@@ -155,23 +162,27 @@ export function replying(responder: Responder, contentType: string, publish: Pub
       const headers = { [REPLY_ERROR]: Buffer.from(text).toString('utf8', 0, MAX_ERROR_BYTES) };
       return publish(topic, '', { correlationId, headers });
     };
-    const warn = (error: NexusdError): void => {
+    const warn = (error: NexusdError): NexusdError => {
       const text = `a reply to a request on ${request.topic} was not published: ${error.message}`;
       process.emitWarning(text, { type: 'NexusdWarning', code: 'NEXUSD_REPLY' });
+      return error;
     };
+    // It has the failure of the reply, or of the error in its place.
     let answered: Promise<unknown>;
     try {
       answered = publish(topic, (await responder(request)) ?? '', { correlationId, contentType }).catch((error: NexusdError) => {
         warn(error);
-        const isRefused = ['REFUSED', 'RESOURCE_EXHAUSTED', 'INVALID_ARGUMENT'].includes(error.code);
-        return isRefused ? fail(`the reply was refused: ${error.message}`).catch(warn) : undefined;
+        return REFUSALS.includes(error.code) ? fail(`the reply was refused: ${error.message}`).catch(warn) : error;
       });
     } catch (error) {
       answered = fail(textOf(error)).catch(warn);
     }
     // The return acknowledges a delivery. Other requests need not wait for the receipt.
     if (request.run !== undefined) {
-      await answered;
+      const outcome = await answered;
+      if (outcome instanceof NexusdError && mayPass(outcome) && !request.isAbandoned) {
+        throw outcome;
+      }
     }
   };
 }

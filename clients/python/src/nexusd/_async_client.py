@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import math
 import sys
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Generator, Mapping, Sequence
@@ -16,7 +17,7 @@ from ._async_workers import Turn, Workers
 from ._backlog import Backlog
 from ._consumer import Consumer
 from ._core import Core
-from ._errors import ClosedError
+from ._errors import ClosedError, NexusdError
 from ._inbox import Inbox
 from ._job_options import tracked
 from ._job_state import JobOutput, JobState
@@ -111,7 +112,8 @@ class AsyncClient:
                 except asyncio.CancelledError:
                     if request.is_cancelled:
                         reason = TimeoutError("the responder has reached its time limit, or its job is cancelled")
-                        await run_async(replies.send(request, reason))
+                        with contextlib.suppress(NexusdError):
+                            await run_async(replies.send(request, reason))
                     raise
                 await run_async(replies.send(request, outcome))
 

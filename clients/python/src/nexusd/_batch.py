@@ -23,6 +23,7 @@ _OPEN_SHARE = 0.1
 
 # By the codes of PERMISSION_DENIED and UNAVAILABLE.
 _REFUSALS: dict[int, type[RefusedError]] = {7: DeniedError, 14: TemporaryRefusalError}
+_RESOURCE_EXHAUSTED = 8
 
 
 class Batch:
@@ -105,4 +106,6 @@ class Batch:
             return response
         if response.unconfirmed:
             return UnconfirmedError(response.error_message)
-        return _REFUSALS.get(response.error_code, RefusedError)(response.error_message)
+        refusal = _REFUSALS.get(response.error_code, RefusedError)(response.error_message)
+        refusal._is_over_limit = response.error_code == _RESOURCE_EXHAUSTED
+        return refusal

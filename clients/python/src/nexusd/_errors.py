@@ -10,6 +10,9 @@ class NexusdError(Exception):
 class RefusedError(NexusdError):
     """The daemon has refused the call. The text names the rule."""
 
+    # Whether the cause is the size of a message, a rate, or a lack of room.
+    _is_over_limit = False
+
 
 class DeniedError(RefusedError):
     """The daemon does not accept the credentials, or its access rules do not allow the call."""

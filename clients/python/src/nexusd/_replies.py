@@ -1,11 +1,10 @@
 """The replies of a responder."""
 
 import logging
-import math
 from functools import partial
 
 from . import _log
-from ._errors import NexusdError, RefusedError
+from ._errors import NexusdError, RefusedError, UnavailableError
 from ._message import Message, Payload, encode
 from ._options import PublishOptions
 from ._outbox import Outbox, Place
@@ -40,17 +39,29 @@ class Replies:
             except (TypeError, ValueError) as error:
                 _warn(request, True, error)
                 element = _refusal(request, error)
+        if request._lease is not None:
+            yield from self._send_confirmed(request, is_reply, element)
+            return
         try:
             place = self._outbox.offer(element, is_awaited=True) or (yield from self._outbox.add(element, True))
         except NexusdError as error:
             _warn(request, is_reply, error)
             return
         self._watch(request, is_reply, place)
-        if request._lease is not None:
-            yield place[0].outcome_by(math.inf)
 
     def await_answers(self, deadline: float) -> None:
         self._answered.block(lambda: not self._unanswered, deadline)
+
+    def _send_confirmed(self, request: Message, is_reply: bool, element: bytes) -> Steps[None]:
+        """Raises the failure after which the request has to come again."""
+        try:
+            yield from self._outbox.publish(element)
+        except NexusdError as error:
+            _warn(request, is_reply, error)
+            if is_reply and isinstance(error, RefusedError):
+                yield from self._send_confirmed(request, False, _refusal(request, error))
+            elif _may_pass(error) and not request.is_abandoned:
+                raise
 
     def _watch(self, request: Message, is_reply: bool, place: Place) -> None:
         with self._outbox.lock:
@@ -77,6 +88,11 @@ class Replies:
                 _warn(request, False, "the outbox is full")
         except NexusdError as error:
             _warn(request, False, error)
+
+
+def _may_pass(failure: NexusdError) -> bool:
+    """Whether the answer of a further attempt may be published."""
+    return not isinstance(failure, RefusedError) or failure._is_over_limit or isinstance(failure, UnavailableError)
 
 
 def _reply(request: Message, payload: Payload, headers: dict[str, str]) -> bytes:

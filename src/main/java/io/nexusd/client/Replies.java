@@ -1,7 +1,9 @@
 package io.nexusd.client;
 
+import io.nexusd.client.NexusdException.Reason;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,12 +33,25 @@ final class Replies implements MessageHandler {
         }
         CompletionStage<Void> answered = answer(request);
         // The return acknowledges the request. The event loop cannot wait, because it reads the receipt.
-        if (isAcknowledged && !loop.isCurrent()) {
+        if (!isAcknowledged || loop.isCurrent()) {
+            return;
+        }
+        try {
             answered.toCompletableFuture().join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof NexusdException failure && mayPass(failure) && !request.isAbandoned()) {
+                throw failure;
+            }
         }
     }
 
-    /** The stage completes when the reply, or the error in its place, has an outcome. */
+    /** Whether the answer of a further attempt may be published. */
+    private static boolean mayPass(NexusdException failure) {
+        boolean isRefused = failure.reason() == Reason.REJECTED || failure.reason() == Reason.DENIED;
+        return !isRefused || failure.isTemporary() || failure.isOverLimit();
+    }
+
+    /** The stage has the outcome of the reply, or of the error in its place. */
     private CompletionStage<Void> answer(ReceivedMessage request) {
         try {
             Message reply = Objects.requireNonNull(
@@ -57,26 +72,24 @@ final class Replies implements MessageHandler {
                 .run(() -> LOG.warn(
                         "a reply was not published topic={} reason={}", request.topic(), failure.getMessage()));
         // An unconfirmed reply may still arrive, and a full outbox would discard another reply for the error.
-        if (failure instanceof NexusdException known
-                && (known.reason() == NexusdException.Reason.REJECTED
-                        || known.reason() == NexusdException.Reason.FAILED)) {
+        if (failure instanceof NexusdException known && known.reason() == Reason.REJECTED) {
             return sendError(request, "the reply was refused: " + failure.getMessage());
         }
-        return CompletableFuture.completedFuture(null);
+        return CompletableFuture.failedFuture(failure);
     }
 
     private CompletionStage<Void> sendError(ReceivedMessage request, String error) {
         String text = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
         return client.publishAsync(request.reply("").header(ReceivedMessage.REPLY_ERROR, text))
-                .handle((receipt, failure) -> {
+                .<Void>thenApply(receipt -> null)
+                .whenComplete((published, failure) -> {
                     if (failure != null) {
                         client.callbacks()
                                 .run(() -> LOG.warn(
                                         "the failure of a request was not published topic={} reason={}",
                                         request.topic(),
-                                        failure.getMessage()));
+                                        NexusdClient.unwrapped(failure).getMessage()));
                     }
-                    return null;
                 });
     }
 }

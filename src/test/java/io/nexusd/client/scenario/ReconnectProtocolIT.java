@@ -15,6 +15,7 @@ import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Pause;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -204,6 +205,49 @@ class ReconnectProtocolIT {
             confirm(reply);
             awaitReport(daemon, report -> report.getDeliveryIdsList().contains(1L));
         });
+    }
+
+    @TestFactory
+    List<DynamicTest> shouldRejectARequestWhoseReplyIsUnconfirmed() {
+        return inEachLanguage((queue, daemon) -> assertThat(isAcknowledged(queue, daemon, Map.of("reply-to", "doubt")))
+                .isFalse());
+    }
+
+    @TestFactory
+    List<DynamicTest> shouldRejectARequestWhoseAnswersAreRefusedForNow() {
+        return inEachLanguage((queue, daemon) -> assertThat(isAcknowledged(queue, daemon, Map.of("reply-to", "lonely")))
+                .isFalse());
+    }
+
+    @TestFactory
+    List<DynamicTest> shouldRejectARequestWhoseAnswersFindNoRoom() {
+        return inEachLanguage(
+                (queue, daemon) -> assertThat(isAcknowledged(queue, daemon, Map.of("reply-to", "crowded")))
+                        .isFalse());
+    }
+
+    @TestFactory
+    List<DynamicTest> shouldAcknowledgeARequestWhoseSenderHasStoppedWaiting() {
+        Map<String, String> headers = Map.of("reply-to", "doubt", "reply-deadline", "1700000000000");
+        return inEachLanguage((queue, daemon) ->
+                assertThat(isAcknowledged(queue, daemon, headers)).isTrue());
+    }
+
+    @TestFactory
+    List<DynamicTest> shouldAcknowledgeARequestThatNoAttemptCanAnswer() {
+        return inEachLanguage((queue, daemon) -> assertThat(isAcknowledged(queue, daemon, Map.of("reply-to", "denied")))
+                .isTrue());
+    }
+
+    private static boolean isAcknowledged(TrackedQueue queue, ScriptedDaemon daemon, Map<String, String> headers) {
+        queue.run("respond", "ack=true group=workers");
+        MessageEvent.Builder request = delivery(1, "0 sleep 0").toBuilder();
+        request.getMessageBuilder().putAllHeaders(headers);
+        daemon.send(request.build());
+        AckRequest outcome =
+                awaitReport(daemon, report -> report.getDeliveryIdsCount() + report.getRejectedCount() > 0);
+        assertThat(outcome.getGiveUp()).isFalse();
+        return outcome.getDeliveryIdsCount() > 0;
     }
 
     @Test

@@ -35,7 +35,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * {@link #GAP} and a message when a job is published on {@code gap}. One on {@code cut} ends its stream, and it resumes with a gap of two parts.
  * Groups miss messages on {@code full}, those on {@code plain} become no jobs, and a worker for {@code rant} gets one job.
  * The first publish below {@code lost/} breaks its stream. Further ones are refused, or on {@code lost/draining} meet a drain.
- * The test answers a publish on {@code held}.
+ * The test answers a publish on {@code held}. The access rules forbid {@code denied}, and {@code crowded} has no room.
  */
 final class ScriptedDaemon implements AutoCloseable {
     /** Also has the word by which clients recognize a drain. */
@@ -270,6 +270,18 @@ final class ScriptedDaemon implements AutoCloseable {
                     .setErrorCode(GrpcStatus.UNAVAILABLE.code)
                     .setUnconfirmed(true)
                     .setErrorMessage("a node has failed")
+                    .build();
+        }
+        if (request.getTopic().equals("denied")) {
+            return PublishResponse.newBuilder()
+                    .setErrorCode(GrpcStatus.PERMISSION_DENIED.code)
+                    .setErrorMessage("the right to publish is missing")
+                    .build();
+        }
+        if (request.getTopic().equals("crowded")) {
+            return PublishResponse.newBuilder()
+                    .setErrorCode(GrpcStatus.RESOURCE_EXHAUSTED.code)
+                    .setErrorMessage("the durable subscription is full")
                     .build();
         }
         if (request.getTopic().equals("full")) {
