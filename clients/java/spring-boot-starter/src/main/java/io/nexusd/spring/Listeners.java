@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -26,7 +27,7 @@ import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /** The subscriptions of all {@link NexusdListener}s. They begin after all other beans have started, and end before those stop. */
-final class Listeners implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
+final class Listeners implements SmartLifecycle, DisposableBean, ApplicationListener<ContextClosedEvent> {
     static final String BEAN_NAME = "nexusdListeners";
 
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
@@ -126,6 +127,12 @@ final class Listeners implements SmartLifecycle, ApplicationListener<ContextClos
     @Override
     public void stop() {
         close().toCompletableFuture().join();
+    }
+
+    /** A context whose start fails destroys its beans without stopping them. */
+    @Override
+    public void destroy() {
+        stop();
     }
 
     private synchronized CompletionStage<Void> close() {

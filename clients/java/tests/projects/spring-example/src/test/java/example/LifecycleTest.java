@@ -10,13 +10,16 @@ import io.nexusd.spring.NexusdAutoConfiguration;
 import io.nexusd.spring.NexusdListener;
 import io.nexusd.spring.NexusdTemplate;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.scheduling.annotation.Async;
@@ -50,6 +53,19 @@ class LifecycleTest {
         @NexusdListener(value = "thumbs", group = "render", acknowledged = true)
         Size shrink(Size size) {
             return new Size(size.width() / 2);
+        }
+    }
+
+    static class FailedStart implements ApplicationListener<ContextRefreshedEvent> {
+        static volatile List<Thread> keepers;
+
+        @NexusdListener("news")
+        void listen() {}
+
+        @Override
+        public void onApplicationEvent(ContextRefreshedEvent event) {
+            keepers = keepers();
+            throw new IllegalStateException("the warm-up has failed");
         }
     }
 
@@ -87,6 +103,23 @@ class LifecycleTest {
         context.register(bean, NexusdAutoConfiguration.class);
         context.refresh();
         return context;
+    }
+
+    private static List<Thread> keepers() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals("nexusd-keep-alive"))
+                .toList();
+    }
+
+    @Test
+    void shouldLetTheProcessEndWhenItsStartFails() throws InterruptedException {
+        List<Thread> ofOtherContexts = keepers();
+        assertThrows(IllegalStateException.class, () -> start(FailedStart.class));
+        Thread keeper = FailedStart.keepers.stream()
+                .filter(thread -> !ofOtherContexts.contains(thread))
+                .findFirst()
+                .orElseThrow();
+        assertTrue(keeper.join(Duration.ofMinutes(1)));
     }
 
     @Test
