@@ -148,10 +148,7 @@ final class ListenerMethod implements MessageHandler {
         try {
             Object result = method.invoke(bean, arguments);
             if (result != null && message.isTracked()) {
-                message.setResult(
-                        result instanceof JobOutput output
-                                ? output
-                                : JobOutput.encode(result, payloads.codec(result.getClass())));
+                message.setResult(result instanceof JobOutput output ? output : encode(result));
             }
         } catch (InvocationTargetException e) {
             if (e.getCause() instanceof NullPointerException
@@ -161,6 +158,18 @@ final class ListenerMethod implements MessageHandler {
                         "the payload of " + message.id() + " is null, on which " + name + " has failed");
             }
             ReflectionUtils.rethrowException(e.getCause());
+        }
+    }
+
+    /** The failure gives the job up: its work is done, and the result of a further attempt would fail alike. */
+    private JobOutput encode(Object result) {
+        try {
+            return JobOutput.encode(result, payloads.codec(result.getClass()));
+        } catch (Exception e) {
+            UnreadableMessageException failure = new UnreadableMessageException("the result of " + name + ", a "
+                    + result.getClass().getName() + ", cannot be written as JSON; return another type or a JobOutput");
+            failure.initCause(e);
+            throw failure;
         }
     }
 }

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nexusd.client.JobException;
 import io.nexusd.client.NexusdClient;
+import io.nexusd.client.SubmittedJob;
 import io.nexusd.junit.NexusdExtension;
 import io.nexusd.spring.NexusdAutoConfiguration;
 import io.nexusd.spring.NexusdListener;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.ApplicationListener;
@@ -53,6 +56,22 @@ class LifecycleTest {
         @NexusdListener(value = "thumbs", group = "render", acknowledged = true)
         Size shrink(Size size) {
             return new Size(size.width() / 2);
+        }
+    }
+
+    static class Unwritable {
+        final AtomicInteger runs = new AtomicInteger();
+
+        @NexusdListener(value = "unwritable", group = "render", acknowledged = true)
+        Broken work() {
+            runs.incrementAndGet();
+            return new Broken();
+        }
+    }
+
+    static class Broken {
+        public int getWidth() {
+            throw new IllegalStateException("the session is closed");
         }
     }
 
@@ -120,6 +139,15 @@ class LifecycleTest {
                 .findFirst()
                 .orElseThrow();
         assertTrue(keeper.join(Duration.ofMinutes(1)));
+    }
+
+    @Test
+    void shouldNotRepeatAJobWhoseResultCannotBeEncoded() {
+        try (AnnotationConfigApplicationContext context = start(Unwritable.class)) {
+            SubmittedJob job = context.getBean(NexusdTemplate.class).submit("unwritable", "");
+            assertThrows(JobException.class, () -> job.result(Duration.ofMinutes(1)));
+            assertEquals(1, context.getBean(Unwritable.class).runs.get());
+        }
     }
 
     @Test
