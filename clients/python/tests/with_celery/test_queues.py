@@ -92,6 +92,14 @@ class QueuesTest(unittest.TestCase):
         self.received[1].reject()
         until(lambda: self.backlog("work").failed == 2)
 
+    def test_passes_a_message_whose_first_line_fails_in_a_decoder_of_kombu(self) -> None:
+        self.consume(Queue("work"))
+        for head in ('{"__type__": "decimal", "__value__": "x"}', '{"__type__": "bytes", "__value__": 1}'):
+            self.client.publish(f"{self.prefix}/queues/work", head)
+        self.producer.publish("next", routing_key="work")
+        self.assertEqual(self.bodies(1), ["next"])
+        until(lambda: self.backlog("work").failed == 2)
+
     def test_gets_single_messages(self) -> None:
         queue = Queue("single")(self.connection)
         self.producer.publish("one", routing_key="single", declare=[queue])

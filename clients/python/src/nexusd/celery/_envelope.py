@@ -32,7 +32,8 @@ class Envelope:
         head, _, body = payload.partition(b"\n")
         try:
             envelope = Envelope(body, **json.loads(head))
-        except TypeError, ValueError:
+        except Exception:
+            # The decoders that kombu and the application have registered for their types may raise anything.
             raise ValueError("the payload does not begin with the line of JSON that the transport writes") from None
         texts, maps = (envelope.exchange, envelope.routing_key), (envelope.headers, envelope.properties)
         if not all(isinstance(each, str) for each in texts) or not all(isinstance(each, dict) for each in maps):
