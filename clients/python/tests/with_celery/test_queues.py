@@ -100,6 +100,11 @@ class QueuesTest(unittest.TestCase):
         self.assertEqual(self.bodies(1), ["next"])
         until(lambda: self.backlog("work").failed == 2)
 
+    def test_keeps_a_task_without_a_worker_although_another_group_takes_it(self) -> None:
+        self.client.subscribe(f"{self.prefix}/queues/#", group="audit", acknowledge=True).close()
+        Shop(self, broker_url=self.url).send("add", 1, 1)
+        self.assertEqual(self.backlog("celery").waiting, 1)
+
     def test_gets_single_messages(self) -> None:
         queue = Queue("single")(self.connection)
         self.producer.publish("one", routing_key="single", declare=[queue])

@@ -1,5 +1,6 @@
 """The queues as one process sees them, and the routing of its messages."""
 
+import contextlib
 import os
 import threading
 from time import monotonic, sleep
@@ -46,6 +47,21 @@ class Broker:
 
     def temporary(self, name: str) -> TemporaryQueue | None:
         return self._temporary.get(name)
+
+    def declare_durable(self, name: str) -> Backlog:
+        # A declaration comes before each first publish, which must not depend on a complete count.
+        backlog = self.estimate(name)
+        if not (backlog.workers or backlog.waiting or backlog.delayed or backlog.running or backlog.failed):
+            # A publish is not refused for lack of this group if the filter of another group matches. It does report
+            # whatever else keeps the group from beginning.
+            with contextlib.suppress(RefusedError):
+                self._begin_group(name)
+        self.bindings.add(Binding.by_name(name))
+        return backlog
+
+    def _begin_group(self, queue: str) -> None:
+        """A group begins with its first worker, and outlasts it."""
+        self.client.subscribe(self.topics.queue(queue), group=level(queue), acknowledge=True).close()
 
     def declare_temporary(self, name: str) -> TemporaryQueue:
         for over in [each for each in self._temporary.copy().values() if each.is_over]:
@@ -116,6 +132,6 @@ class Broker:
         except DeniedError, UnavailableError:
             raise
         except RefusedError:
-            # A group begins with its first worker, and outlasts it. Any other refusal is repeated.
-            self.client.subscribe(topic, group=level(queue), acknowledge=True).close()
+            # An operator may have deleted the group. Any other refusal is repeated.
+            self._begin_group(queue)
             send()

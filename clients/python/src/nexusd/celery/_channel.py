@@ -75,9 +75,7 @@ class Channel(base.StdChannel):
         if passive:
             return self._describe(queue)
         if not (exclusive or auto_delete or "x-expires" in arguments):
-            broker.bindings.add(Binding.by_name(queue))
-            # A declaration comes before each first publish, which must not depend on a complete count.
-            backlog = broker.estimate(queue)
+            backlog = broker.declare_durable(queue)
             return queue_declare_ok_t(queue, backlog.waiting, backlog.workers)
         temporary = broker.declare_temporary(queue)
         temporary.owner = self._transport if exclusive else None
