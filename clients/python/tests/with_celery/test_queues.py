@@ -6,6 +6,7 @@ import subprocess
 import sys
 import unittest
 from typing import Any
+from unittest.mock import patch
 
 from celery_support import ADDRESS, LIMIT_S, Shop, new_prefix, until
 from kombu import Connection, Consumer, Exchange, Producer, Queue
@@ -104,6 +105,23 @@ class QueuesTest(unittest.TestCase):
         self.client.subscribe(f"{self.prefix}/queues/#", group="audit", acknowledge=True).close()
         Shop(self, broker_url=self.url).send("add", 1, 1)
         self.assertEqual(self.backlog("celery").waiting, 1)
+
+    def test_gives_a_queue_no_second_copy_when_another_queue_is_full(self) -> None:
+        exchange = Exchange("both", "fanout")
+        queues: list[Any] = [Queue("a", exchange), Queue("b", exchange)]
+        publish, accepted = nexusd.Client.publish, list[str]()
+
+        def refuse_one(client: nexusd.Client, topic: str, payload: bytes, **options: Any) -> object:  # noqa: ANN401
+            if "/queues/" in topic:
+                if accepted and topic != accepted[0]:
+                    raise nexusd.RefusedError("the group is full")
+                accepted.append(topic)
+            return publish(client, topic, payload, **options)
+
+        self.consume(*queues)
+        with patch.object(nexusd.Client, "publish", refuse_one), self.assertRaisesRegex(OperationalError, "is full"):
+            self.producer.publish("once", exchange=exchange, retry=True)
+        self.assertEqual(len(accepted), 1)
 
     def test_gets_single_messages(self) -> None:
         queue = Queue("single")(self.connection)

@@ -5,7 +5,7 @@ import os
 import threading
 from time import monotonic, sleep
 
-from kombu.exceptions import ChannelError
+from kombu.exceptions import ChannelError, OperationalError
 
 from .._backlog import Backlog
 from .._errors import DeniedError, RefusedError, UnavailableError
@@ -99,6 +99,16 @@ class Broker:
 
     def publish(self, envelope: Envelope) -> None:
         """Returns when each durable queue has the message. A task that no queue has taken is an error."""
+        taken_by: list[str] = []
+        try:
+            self._route(envelope, taken_by)
+        except RefusedError as error:
+            if not taken_by:
+                raise
+            # Kombu repeats a publish after an error of the client, so these queues would get a second copy.
+            raise OperationalError(f"{error}; only these queues have the message: {', '.join(taken_by)}") from error
+
+    def _route(self, envelope: Envelope, taken_by: list[str]) -> None:
         payload = envelope.encode()
         if envelope.exchange:
             queues = self.bindings.queues(envelope.exchange, envelope.routing_key)
@@ -108,6 +118,7 @@ class Broker:
             topic = self.topics.queue(envelope.routing_key)
         for queue in queues:
             self._publish_job(queue, payload, envelope)
+            taken_by.append(queue)
         if queues and not envelope.exchange:
             return
         needs_receiver = envelope.is_task and not queues and self.exchange_kinds.get(envelope.exchange) != "fanout"
