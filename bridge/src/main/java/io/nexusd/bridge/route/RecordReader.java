@@ -15,10 +15,8 @@ import io.nexusd.client.NexusdException;
 import io.nexusd.model.Backoff;
 import io.nexusd.model.BoundedMap;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -85,9 +83,9 @@ final class RecordReader {
     /** Records that the mesh refuses, while there are no dead letters. Until they have passed, no other record is read. */
     private final Set<Pending> blocking = new HashSet<>();
     /** Those that wait for their next attempt. */
-    private final List<Pending> refused = new ArrayList<>();
+    private final Set<Pending> refused = new HashSet<>();
 
-    private long retryNs;
+    private long retryNs = System.nanoTime();
     /** When the route ends; 0 while it runs. Written by another thread. */
     private volatile long endNs;
 
@@ -176,8 +174,7 @@ final class RecordReader {
      */
     private int room() {
         boolean isFull = endNs != 0 || !blocking.isEmpty() || bytes >= settings.windowBytes();
-        long begin =
-                inFlight.isEmpty() ? accepted : inFlight.values().iterator().next().number;
+        long begin = inFlight.isEmpty() ? accepted : oldest().number;
         return isFull ? 0 : (int) Math.max(0, settings.windowMessages() - (accepted - begin));
     }
 
@@ -308,17 +305,23 @@ final class RecordReader {
     private void block(Pending pending, String problem) {
         health.blocked("record " + pending.record.position() + ": " + problem);
         blocking.add(pending);
-        if (refused.isEmpty()) {
+        if (pending == oldest()) {
             retryNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(backoff.nextMs());
         }
         refused.add(pending);
     }
 
+    /** Repeats one record at a time. Otherwise a later record would take the room that an earlier one has just missed. */
     private void retry() {
         if (!refused.isEmpty() && System.nanoTime() - retryNs >= 0) {
-            List<Pending> again = List.copyOf(refused);
-            refused.clear();
-            again.forEach(pending -> carry(pending, mapper.map(pending.record)));
+            Pending oldest = oldest();
+            if (refused.remove(oldest)) {
+                carry(oldest, mapper.map(oldest.record));
+            }
         }
+    }
+
+    private Pending oldest() {
+        return inFlight.values().iterator().next();
     }
 }

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,7 @@ class RecordReaderTest {
     private final List<OutboundRecord> deadLetters = new CopyOnWriteArrayList<>();
     private volatile int refused = -1;
     private volatile NexusdException refusal = new NexusdException(Reason.REJECTED, "too large");
+    private IntPredicate lacksRoom = _ -> false;
     private int maxPayloadBytes = 4 << 20;
     /** The answer to record 10. */
     private volatile CompletableFuture<Void> answer = CompletableFuture.completedFuture(null);
@@ -139,7 +141,7 @@ class RecordReaderTest {
 
     private CompletionStage<?> publish(Message message) {
         int number = Integer.parseInt(new String(message.payload()));
-        if (number == refused) {
+        if (number == refused || lacksRoom.test(number)) {
             return CompletableFuture.failedFuture(refusal);
         }
         published.add(number);
@@ -184,6 +186,17 @@ class RecordReaderTest {
         await().atMost(PATIENCE).until(() -> confirmed.size() == RECORDS);
         assertThat(deadLetters).isEmpty();
         assertThat(published).hasSize(RECORDS).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void shouldRepeatRefusedRecordsInTheirOrder() {
+        refusal = Refusals.of(GrpcStatus.RESOURCE_EXHAUSTED, "the group is full");
+        AtomicInteger attempts = new AtomicInteger();
+        // The group gets room just after it has refused the first record for the second time.
+        lacksRoom = number -> number == 0 ? attempts.incrementAndGet() <= 2 : attempts.get() < 2;
+        start(Routes.withoutDeadLetters(Routes.source(">", "x", 1)));
+        await().atMost(PATIENCE).until(() -> confirmed.size() == RECORDS);
+        assertThat(published).as("seed %d", seed).hasSize(RECORDS).isSorted();
     }
 
     @Test
