@@ -86,7 +86,7 @@ public final class Interests {
      * @param wantsRetained whether it gets retained messages
      * @param terms present if it acknowledges, which makes a member of a group a worker
      * @param whenFull the policy that it has chosen
-     * @param spreads whether a member wants no preference over those of other nodes, because its publishers are not beside it
+     * @param isMqtt whether a member is an MQTT client. It gets no preference over those of other nodes, because its publishers are not beside it
      * @param id names it in warnings
      * @param storedKey the key of its stored session, whose commits the other nodes await; empty for none
      */
@@ -97,7 +97,7 @@ public final class Interests {
             boolean wantsRetained,
             Optional<WorkerTerms> terms,
             Optional<Settings.BackpressurePolicy> whenFull,
-            boolean spreads,
+            boolean isMqtt,
             String id,
             String storedKey) {
         public Subscribe {

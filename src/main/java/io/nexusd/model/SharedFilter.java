@@ -43,6 +43,12 @@ public record SharedFilter(String group, String filter) {
         return of(interest).map(SharedFilter::filter).orElse(interest);
     }
 
+    /** As {@link Topic#isHiddenFromMqtt}, for an element of an interest that is known to be shared. */
+    public static boolean isHiddenFromMqtt(String interest, String topic) {
+        // This runs for each job, and most topics need no parsing.
+        return Topic.isHiddenFromMqtt("#", topic) && Topic.isHiddenFromMqtt(filterOf(interest), topic);
+    }
+
     /** The name of the group in an element of an interest that is known to be shared. */
     public static String nameOf(String interest) {
         return of(interest).orElseThrow().group();

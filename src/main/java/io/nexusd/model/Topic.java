@@ -100,6 +100,14 @@ public final class Topic {
         return at == topic.length();
     }
 
+    /**
+     * Whether a topic begins with {@code $} in MQTT, and a filter with a wildcard. Such a filter matches the topic in the
+     * mesh, but not for an MQTT client (MQTT-4.7.2-1).
+     */
+    public static boolean isHiddenFromMqtt(String filter, String topic) {
+        return topic.startsWith("%$") && (filter.charAt(0) == '+' || filter.charAt(0) == '#');
+    }
+
     /** The levels of a filter before its first wildcard; the whole filter if it has none. */
     public static String literalPrefix(String filter) {
         for (int i = 0; i < filter.length(); i++) {

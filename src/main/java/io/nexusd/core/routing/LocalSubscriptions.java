@@ -99,7 +99,7 @@ final class LocalSubscriptions {
                 : subscribe.filters();
         routes.addSubscription(subscribe.handle(), added);
         if (isMember) {
-            if (subscribe.spreads()) {
+            if (subscribe.isMqtt()) {
                 added.forEach(group -> routes.groups().spread(group, subscribe.handle()));
             }
             jobs.onJoined(subscribe, added);

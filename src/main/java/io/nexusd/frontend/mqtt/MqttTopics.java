@@ -59,8 +59,7 @@ final class MqttTopics {
 
     /** Whether a filter matches a topic, both under their names in the mesh. A leading wildcard matches no topic with a leading {@code $}. */
     static boolean matches(String filter, String topic) {
-        boolean isHidden = topic.startsWith("%$") && (filter.charAt(0) == '+' || filter.charAt(0) == '#');
-        return !isHidden && matchesLevels(filter, topic);
+        return !Topic.isHiddenFromMqtt(filter, topic) && matchesLevels(filter, topic);
     }
 
     /** Runs for each delivery, so unlike {@link Topic#matches} it allocates nothing. */

@@ -169,6 +169,11 @@ public abstract class JobFixture {
         members.addWorker(++lastWorker, List.of(keys), Optional.empty());
         return workers.find(lastWorker).orElseThrow();
     }
+    /** The same for an MQTT client. */
+    protected Workers.Worker mqttWorker(String key) {
+        members.addMqttWorker(++lastWorker, List.of(key), Optional.empty());
+        return workers.find(lastWorker).orElseThrow();
+    }
     /** A member announces that it has {@link #GROUP} in this state. */
     protected void announce(NodeId member, GroupState.Builder state) {
         Roster.Builder roster = Roster.newBuilder()

@@ -61,6 +61,8 @@ final class JobNotes {
         return Wire.GroupState.newBuilder()
                 .setGroup(state.getGroup())
                 .setWorkers(state.getWorkers())
+                .setMqttWorkers(state.getMqttWorkers())
+                .setAudienceValue(state.getAudienceValue())
                 .setPlainMembers(state.getPlainMembers())
                 .setOverdueHandlers(state.getOverdueHandlers())
                 .setMembersHash(state.getMembersHash())

@@ -191,14 +191,16 @@ public final class Attempts {
         } else if (status.hasLease()) {
             store.detach(job, status);
         } else {
-            store.retry(
-                    job,
-                    claims.deferred(job, status),
-                    reported.deliveries() > job.status().deliveries()
-                            && group != null
-                            && group.workers() > 1
-                            && group.workersOn(job.node()) == 1);
+            store.retry(job, claims.deferred(job, status), group != null && avoidsNode(job, reported, group));
         }
+    }
+
+    /** Whether a job is first offered to other nodes: the only worker of its node has failed with it, or none there may get it. */
+    private static boolean avoidsNode(Job job, JobStatus reported, GroupTable.Group group) {
+        int here = job.node() == null ? 0 : group.workersOn(job.node());
+        return group.workers() > here
+                && ((here == 1 && reported.deliveries() > job.status().deliveries())
+                        || (here > 0 && !group.hasWorkerFor(job.message().topic(), job.node())));
     }
 
     /** The status that follows from a report and from the retry policy of the group. */

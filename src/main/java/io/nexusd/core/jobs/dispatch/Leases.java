@@ -16,6 +16,7 @@ import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Tracked;
 import io.nexusd.proto.jobs.JobData;
 import io.nexusd.proto.jobs.LeaseNote;
@@ -46,6 +47,9 @@ public final class Leases {
     private static final int COMPLETED_BYTES = 128;
 
     private static final int RETURNED_BYTES = 300;
+
+    private static final long FIRST_PASS_MS = 100;
+    private static final long LAST_PASS_MS = 10_000;
 
     /** The first of the owners has granted it. Others have asked about it. */
     private record Lease(
@@ -116,9 +120,10 @@ public final class Leases {
             return;
         }
         Lease earlier = failedAt.remove(id);
-        Worker worker = isClaimed
-                ? workers.find(claimant).orElse(null)
-                : workers.choose(job.group(), job.deliveries() == 0 || earlier == null ? null : earlier.worker());
+        boolean isHidden = SharedFilter.isHiddenFromMqtt(job.group(), job.message().topic());
+        Worker failed = job.deliveries() == 0 || earlier == null ? null : earlier.worker();
+        Worker worker =
+                isClaimed ? workers.find(claimant).orElse(null) : workers.choose(job.group(), failed, !isHidden);
         Lease lease = new Lease(
                 ++lastId,
                 id,
@@ -136,7 +141,7 @@ public final class Leases {
                             Result.RETURNED,
                             isClaimed
                                     ? job.status().started().with(new JobStatus.Lease(0, Attempts.CLAIM_MS))
-                                    : job.status()));
+                                    : isHidden ? passedOver(job) : job.status()));
             return;
         }
         if (earlier != null) {
@@ -148,6 +153,19 @@ public final class Leases {
         failures.remove(id);
         worker.onLeased(lease.id(), lease.bytes());
         effects.lease(lease.id(), worker.handle, job, isClaimed);
+    }
+
+    /**
+     * The status of a job that only MQTT clients were free for, which may not get it. It steps aside for the jobs behind
+     * it, without using an attempt. The delay grows with its age, because its workers may be away for long.
+     */
+    private JobStatus passedOver(JobCopy job) {
+        long ageMs = peers.clock().sinceNs(job.id().number()) / 1_000_000;
+        return JobStatus.due(
+                job.deliveries(),
+                Math.clamp(ageMs / 4, FIRST_PASS_MS, LAST_PASS_MS),
+                job.status().error(),
+                peers.clock().nowNs());
     }
 
     private boolean isRunning(NodeId node) {

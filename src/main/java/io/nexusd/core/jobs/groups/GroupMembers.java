@@ -15,6 +15,7 @@ import io.nexusd.model.RemovalReason;
 import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.proto.jobs.WorkerTerms;
+import io.nexusd.proto.notes.Wire.Audience;
 import io.nexusd.proto.notes.Wire.GroupState;
 import io.nexusd.proto.notes.Wire.Groups;
 import io.nexusd.proto.notes.Wire.Note;
@@ -84,8 +85,21 @@ public final class GroupMembers {
 
     /** Adds a worker, which has no credit yet. */
     public void addWorker(long handle, List<String> keys, Optional<BacklogPolicy> whenFull) {
-        workers.add(new Worker(handle, keys, whenFull, peers.clock().next()));
-        announce(keys);
+        add(new Worker(handle, keys, whenFull, peers.clock().next()));
+    }
+
+    /** Adds an MQTT client as a worker. While it stays, the jobs of this node are divided among the workers of all nodes. */
+    public void addMqttWorker(long handle, List<String> keys, Optional<BacklogPolicy> whenFull) {
+        Worker worker = new Worker(handle, keys, whenFull, peers.clock().next());
+        worker.isMqtt = true;
+        add(worker);
+        Group group = groups.get(keys.get(0));
+        worker.isCapped = () -> group != null && group.workers > 1;
+    }
+
+    private void add(Worker worker) {
+        workers.add(worker);
+        announce(worker.groups);
     }
 
     public void setTerms(long handle, WorkerTerms terms) {
@@ -100,17 +114,8 @@ public final class GroupMembers {
         });
     }
 
-    /** While this worker stays, the jobs of this node are divided among the workers of all nodes. */
-    public void spread(long handle) {
-        workers.find(handle).ifPresent(worker -> {
-            worker.spreads = true;
-            Group group = groups.get(worker.groups.get(0));
-            worker.isCapped = () -> group != null && group.workers > 1;
-        });
-    }
-
     public boolean isSpread(String key) {
-        return workers.of(key).stream().anyMatch(worker -> worker.spreads);
+        return workers.of(key).stream().anyMatch(worker -> worker.isMqtt);
     }
 
     /** Adds a member that does not acknowledge. */
@@ -179,9 +184,15 @@ public final class GroupMembers {
                         .flatMap(worker -> worker.whenFull.stream())
                         .findFirst());
         long idleMs = group.isIdle() ? (peers.clock().nowNs() - group.idleFromNs()) / 1_000_000 : 0;
+        int mqttWorkers = (int) here.stream().filter(worker -> worker.isMqtt).count();
+        Audience audience = here.size() > mqttWorkers
+                ? Audience.AUDIENCE_ANY
+                : mqttWorkers > 0 ? Audience.AUDIENCE_MQTT : Audience.AUDIENCE_UNKNOWN;
         return GroupState.newBuilder()
                 .setGroup(group.key)
                 .setWorkers(here.size())
+                .setMqttWorkers(mqttWorkers)
+                .setAudienceValue(Math.max(audience.getNumber(), group.audience.getNumber()))
                 .setOverdueHandlers(
                         here.stream().mapToInt(worker -> worker.overdueHandlers).sum())
                 .setPlainMembers(plainByGroup.getOrDefault(group.key, 0))
@@ -269,6 +280,7 @@ public final class GroupMembers {
         if (group == null) {
             return;
         }
+        groups.widen(group, state.getAudience());
         if (isLearned) {
             // Members without acknowledgements do not begin a group, so their rosters were not applied.
             rosters.nodesWith(group.key).stream()

@@ -11,6 +11,8 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.Topic;
+import io.nexusd.proto.notes.Wire.Audience;
 import io.nexusd.proto.notes.Wire.GroupState;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -80,6 +82,9 @@ public final class GroupTable {
 
         Optional<RetryPolicy> retries = Optional.empty();
 
+        /** It only widens, because a worker that has left may return for its jobs. */
+        Audience audience = Audience.AUDIENCE_UNKNOWN;
+
         private long chargedBytes;
 
         Group(String key, long since, long idleSinceNs) {
@@ -136,6 +141,20 @@ public final class GroupTable {
         public int workersOn(NodeId node) {
             GroupState state = nodes.get(node);
             return state == null ? 0 : state.getWorkers();
+        }
+
+        /** Whether a message that its filter matches is a job. One that none of its workers could get would stay for ever. */
+        public boolean takes(String topic) {
+            return audience != Audience.AUDIENCE_MQTT
+                    || !Topic.isHiddenFromMqtt(shared.filter(), topic)
+                    || nodes.keySet().stream().anyMatch(node -> hasWorkerFor(topic, node));
+        }
+
+        /** Whether a node has a worker that may get a job with this topic. */
+        public boolean hasWorkerFor(String topic, NodeId node) {
+            boolean isHidden = Topic.isHiddenFromMqtt(shared.filter(), topic);
+            return workersOn(node) > 0
+                    && (!isHidden || workersOn(node) > nodes.get(node).getMqttWorkers());
         }
 
         /** Whether the same workers have both filters in one group. */
@@ -286,6 +305,7 @@ public final class GroupTable {
             group.nodes.remove(node);
         } else {
             group.nodes.put(node, state);
+            widen(group, state.getAudience());
         }
         charge(group);
         Collection<GroupState> states = group.nodes.values();
@@ -319,6 +339,13 @@ public final class GroupTable {
         }
     }
 
+    void widen(Group group, Audience stated) {
+        if (stated != Audience.UNRECOGNIZED && stated.getNumber() > group.audience.getNumber()) {
+            group.audience = stated;
+            store(group);
+        }
+    }
+
     /** Takes a row of {@link Table#GROUPS}. The group waits for its workers as if they had just left. */
     public void restore(Row row) {
         // The rows of release 0.6 have only the policy.
@@ -326,6 +353,9 @@ public final class GroupTable {
         Group group = obtain(row.key(), clock.next(), 0);
         group.whenFull = group.whenFull.or(() -> BacklogPolicy.named(lines[0]));
         group.since = lines.length > 1 ? Math.min(group.since, Long.parseLong(lines[1])) : group.since;
+        if (lines.length > 2) {
+            widen(group, Audience.forNumber(Integer.parseInt(lines[2])));
+        }
         store(group);
     }
 
@@ -363,7 +393,8 @@ public final class GroupTable {
                 Table.GROUPS,
                 group.key,
                 0,
-                Bytes.utf8(group.whenFull.map(BacklogPolicy::text).orElse("") + "\n" + group.since),
+                Bytes.utf8(group.whenFull.map(BacklogPolicy::text).orElse("") + "\n" + group.since + "\n"
+                        + group.audience.getNumber()),
                 null);
     }
 

@@ -47,7 +47,7 @@ public final class Workers {
         final List<String> groups;
         final Optional<BacklogPolicy> whenFull;
         final long joinedAt;
-        boolean spreads;
+        boolean isMqtt;
         private WorkerTerms terms = WorkerTerms.getDefaultInstance();
 
         /** Whether it takes at most {@link #SHARED_WINDOW} jobs, whatever its credit. */
@@ -287,7 +287,7 @@ public final class Workers {
             return true;
         }
         // No event tells that a pause has ended, or that a worker is no longer capped.
-        return !isPaused && of(source.group()).stream().noneMatch(worker -> worker.spreads);
+        return !isPaused && of(source.group()).stream().noneMatch(worker -> worker.isMqtt);
     }
 
     /** Pulls one job before its offer, for an idle worker that keeps credit for other owners. Returns whether it has. */
@@ -350,6 +350,11 @@ public final class Workers {
 
     /** The least busy worker of a group that has credit, or null. The one that has failed with the job comes last. */
     public Worker choose(String group, Worker failed) {
+        return choose(group, failed, true);
+    }
+
+    /** The same, among MQTT clients only if they may get the job. */
+    public Worker choose(String group, Worker failed, boolean mayBeMqtt) {
         Worker best = null;
         for (Worker worker : of(group)) {
             boolean isBetter = best == null
@@ -358,7 +363,7 @@ public final class Workers {
                             && (worker.leases == best.leases
                                     ? worker.lastLease < best.lastLease
                                     : worker.leases < best.leases));
-            if (worker.free() > 0 && isBetter) {
+            if (worker.free() > 0 && isBetter && (mayBeMqtt || !worker.isMqtt)) {
                 best = worker;
             }
         }

@@ -83,9 +83,8 @@ public final class Admissions {
         List<String> pulling = new ArrayList<>(1);
         List<String> takers = new ArrayList<>(1);
         for (Group group : groups.matching(message.topic())) {
-            boolean isTwin = !pulling.isEmpty() && hasTwin(group.key, pulling);
             pulling.add(group.key);
-            if (isTwin) {
+            if (!group.takes(message.topic()) || (!takers.isEmpty() && hasTwin(group.key, takers))) {
                 continue;
             }
             long needed = (long) bytes * (takers.size() + 1);
@@ -109,12 +108,19 @@ public final class Admissions {
     /** Plans a message that takes no room here, because it is submitted or repeats a publish. */
     public JobPlan planWithoutRoom(Envelope message, JobOptions options) {
         List<String> pulling = new ArrayList<>(1);
-        groups.matching(message.topic()).forEach(group -> pulling.add(group.key));
-        if (!options.isKeyed() && !pulling.isEmpty() && !room.hasMemory(message.memoryBytes())) {
+        List<String> takers = new ArrayList<>(1);
+        for (Group group : groups.matching(message.topic())) {
+            pulling.add(group.key);
+            if (group.takes(message.topic())) {
+                takers.add(group.key);
+            }
+        }
+        if (!options.isKeyed() && !takers.isEmpty() && !room.hasMemory(message.memoryBytes())) {
             return JobPlan.refused(effects.refusedForMemory());
         }
         Collections.sort(pulling);
-        return new JobPlan(pulling.size() > 1 ? distinct(pulling) : pulling, pulling, Optional.empty());
+        Collections.sort(takers);
+        return new JobPlan(takers.size() > 1 ? distinct(takers) : takers, pulling, Optional.empty());
     }
 
     /** Those of these groups that get a job of their own. */

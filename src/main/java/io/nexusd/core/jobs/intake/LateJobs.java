@@ -29,7 +29,7 @@ public final class LateJobs {
                     .anyMatch(other -> !other.equals(group)
                             && other.isTwinOf(group)
                             && Topic.matches(other.shared.filter(), message.topic()));
-            if (isNew && !hasTwin) {
+            if (isNew && !hasTwin && group.takes(message.topic())) {
                 add(group.key, message);
             }
         }

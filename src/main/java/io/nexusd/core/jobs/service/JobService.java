@@ -238,11 +238,13 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     public void onJoined(Interests.Subscribe member, List<String> groups) {
         hasInput = true;
         if (member.acknowledges()) {
-            node.members().addWorker(member.handle(), groups, member.whenFull().map(BacklogPolicy::of));
-            node.members().setTerms(member.handle(), member.terms().orElseThrow());
-            if (member.spreads()) {
-                node.members().spread(member.handle());
+            Optional<BacklogPolicy> whenFull = member.whenFull().map(BacklogPolicy::of);
+            if (member.isMqtt()) {
+                node.members().addMqttWorker(member.handle(), groups, whenFull);
+            } else {
+                node.members().addWorker(member.handle(), groups, whenFull);
             }
+            node.members().setTerms(member.handle(), member.terms().orElseThrow());
         } else {
             node.members().addPlain(member.handle(), groups);
             node.warnings().onPlainMember(member.handle(), member.id(), groups, outlet::warn);

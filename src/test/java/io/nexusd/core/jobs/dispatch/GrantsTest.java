@@ -127,9 +127,8 @@ class GrantsTest extends DispatchFixture {
 
     @Test
     void shouldSpreadJobsByTheNumberOfWorkers() {
+        mqttWorker(GROUP);
         worker(GROUP);
-        worker(GROUP);
-        members.spread(1);
         admit(30, GROUP);
         assertThat(pull(SELF, 4)).isEqualTo(4);
         assertThat(offered()).containsExactly(peer, second);
@@ -141,8 +140,7 @@ class GrantsTest extends DispatchFixture {
 
     @Test
     void shouldNotKeepSpreadJobsForNodesThatAreBusyOrSilent() {
-        worker(GROUP);
-        members.spread(1);
+        mqttWorker(GROUP);
         admit(30, GROUP);
         pull(SELF, 4);
         offered();

@@ -252,10 +252,11 @@ class GroupMembersTest extends JobFixture {
 
     @Test
     void shouldCapAWorkerThatSpreadsWhileThereAreOthers() {
-        Workers.Worker worker = worker(GROUP);
-        worker.setCredit(100);
+        Workers.Worker other = worker(GROUP);
         assertThat(members.isSpread(GROUP)).isFalse();
-        members.spread(1);
+        members.remove(other.handle);
+        Workers.Worker worker = mqttWorker(GROUP);
+        worker.setCredit(100);
         assertThat(members.isSpread(GROUP)).isTrue();
         assertThat(worker.free()).isEqualTo(100);
         worker(GROUP);

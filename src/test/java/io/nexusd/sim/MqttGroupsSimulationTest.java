@@ -1,0 +1,76 @@
+package io.nexusd.sim;
+
+import static io.nexusd.sim.GrpcClient.numbers;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.proto.sidecar.AckMode;
+import io.nexusd.sim.load.Simulated;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** In MQTT, a leading wildcard matches no topic that begins with {@code $}. For other members of a group it does. */
+@Simulated
+class MqttGroupsSimulationTest {
+    private static final String DOLLAR = "%$aws/x";
+
+    private static Simulation mesh() {
+        return new Simulation(1, 3).set("mqtt.port", 1883).set("data.dir", "data");
+    }
+
+    private static MqttDevice member(Simulation sim, int node) {
+        MqttDevice device = sim.mqtt(node);
+        device.connect("member");
+        device.subscribe("$share/g/#");
+        sim.run(ofSeconds(1));
+        return device;
+    }
+
+    private static GrpcSubscription worker(GrpcClient client) {
+        return client.subscribe(GrpcClient.awaiting("#")
+                .setGroup("g")
+                .setAckMode(AckMode.ACK_EXPLICIT)
+                .setMaxInFlight(100));
+    }
+
+    private static void assertNoJob(SimNode node) {
+        assertThat(node.client().publish(DOLLAR, "x").getSubscriberCount()).isZero();
+    }
+
+    @Test
+    void shouldCollectNoSuchJobForAGroupOfMqttMembers() {
+        Simulation sim = mesh().up();
+        MqttDevice member = member(sim, 0);
+        sim.nodes().forEach(MqttGroupsSimulationTest::assertNoJob);
+        member.disconnect();
+
+        sim.nodes().forEach(SimNode::kill);
+        sim.up().run(ofSeconds(5));
+
+        sim.nodes().forEach(MqttGroupsSimulationTest::assertNoJob);
+        sim.node(1).client().publish("aws/x", "job");
+        MqttDevice returned = member(sim, 2);
+        sim.untilAsserted(() -> assertThat(returned.texts()).containsExactly("job"));
+    }
+
+    @ParameterizedTest(name = "on node {0}")
+    @ValueSource(ints = {0, 1, 2})
+    void shouldKeepSuchJobsForAWorkerThatIsAway(int node) {
+        Simulation sim = mesh().up();
+        MqttDevice member = member(sim, 0);
+        GrpcClient first = sim.grpc(sim.node(node));
+        worker(first);
+        first.kill();
+        sim.run(ofSeconds(2));
+
+        sim.node(1).client().publishNumbers(DOLLAR, 0, 50);
+        sim.node(1).client().publish("aws/x", "behind them");
+        sim.run(ofSeconds(60));
+
+        assertThat(member.texts()).containsExactly("behind them");
+        GrpcSubscription second = worker(sim.grpc(sim.node(node)));
+        sim.run(ofSeconds(30));
+        assertThat(second.payloads()).containsExactlyInAnyOrderElementsOf(numbers(0, 50));
+    }
+}
