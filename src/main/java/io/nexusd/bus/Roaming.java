@@ -108,7 +108,7 @@ public final class Roaming {
 
     /** Those of some stored sessions that have yet to read messages from a log. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
-    public static final Query<Readers, Readers> BEHIND = Query.patient("roaming.behind");
+    public static final Query<Readers, Behind> BEHIND = Query.patient("roaming.behind");
 
     /** An operator has stated that the node with this name will not return. The reply is whether sessions have waited for it. */
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
@@ -168,6 +168,19 @@ public final class Roaming {
     public record Readers(Optional<NodeId> origin, List<String> keys) {
         public Readers {
             keys = List.copyOf(keys);
+        }
+    }
+
+    /**
+     * The state of some {@link Readers}.
+     *
+     * @param keys those that lack their route, or messages from the log
+     * @param absent those that are not open on this node
+     */
+    public record Behind(List<String> keys, List<String> absent) {
+        public Behind {
+            keys = List.copyOf(keys);
+            absent = List.copyOf(absent);
         }
     }
 

@@ -111,6 +111,11 @@ final class Moves {
         return byKey.containsKey(key) && !peers.self().equals(byKey.get(key).holder);
     }
 
+    /** Whether a session has reached its new holder. */
+    boolean isPlaced(String key) {
+        return byKey.containsKey(key) && byKey.get(key).holder != null;
+    }
+
     /** Whether a session is away on a node that still runs. The move to one that has ended lasts until its sessions are taken over. */
     boolean isOnMember(String key) {
         return isAway(key) && (byKey.get(key).holder == null || peers.isMember(byKey.get(key).holder));

@@ -120,7 +120,10 @@ final class SessionInquiries {
     private Future<Set<String>> behind(Optional<NodeId> origin, List<String> keys, boolean isForPublishes) {
         return bus.request(Roaming.BEHIND, new Roaming.Readers(origin, keys)).map(reading -> {
             Set<String> all = new LinkedHashSet<>(reading.keys());
+            Set<String> absent = new HashSet<>(reading.absent());
             keys.stream()
+                    // A session that is asked to leave gets its messages until it does. It may be waiting for this publish.
+                    .filter(key -> absent.contains(key) || moves.isPlaced(key))
                     .filter(isForPublishes ? moves::isAway : moves::isOnMember)
                     .forEach(all::add);
             return all;

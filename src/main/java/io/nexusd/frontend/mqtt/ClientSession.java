@@ -10,6 +10,7 @@ import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
+import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -290,6 +291,13 @@ final class ClientSession {
     /** Has the present state of a QoS 2 packet of the client stored. */
     void storeReceived(int packetId) {
         journal.onPartChanged(SessionSource.slotOfReceived(packetId));
+    }
+
+    /** Completes when the router has decided about the QoS 2 packets that the client has sent so far. */
+    Future<?> qos2Decided() {
+        return connection == null
+                ? earlierPublishes.decided()
+                : Future.join(earlierPublishes.decided(), connection.qos2Decided());
     }
 
     EarlierPublishes earlierPublishes() {

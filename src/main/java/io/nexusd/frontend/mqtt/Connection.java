@@ -21,6 +21,7 @@ import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters.Closed;
 import io.nexusd.telemetry.SafeText;
 import io.nexusd.transport.listen.ConnectionLimits;
+import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -174,6 +175,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
                     .decided()
                     .onComplete(decided -> node.later(() -> wire.resume(Wire.Pause.EARLIER_PUBLISHES)));
         }
+    }
+
+    Future<Void> qos2Decided() {
+        return publishes.qos2Decided();
     }
 
     /** Holds back later packets until the changes of a stored session are committed. */

@@ -1,6 +1,5 @@
 package io.nexusd.frontend.mqtt;
 
-import io.nexusd.model.Topic;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,13 +27,6 @@ final class EarlierPublishes {
     /** Completes when the router has decided about the packets of the connections that have ended so far. */
     Future<?> decided() {
         return Future.join(undecided.stream().map(Publishes::qos2Decided).toList());
-    }
-
-    /** Whether the router may wait for a session with these filters before it decides. */
-    boolean awaitSessionWith(List<String> filters) {
-        return undecided.stream()
-                .flatMap(Publishes::unansweredTopics)
-                .anyMatch(topic -> filters.stream().anyMatch(filter -> Topic.matches(filter, topic)));
     }
 
     /** Stops waiting. A repetition then counts as a new message, because a second copy is better than none. */

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Lifecycle.ListenerRole;
+import io.nexusd.core.flow.DrainWait;
 import io.nexusd.core.publish.PublishCoalescer;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.core.publish.Publisher;
@@ -26,6 +27,7 @@ import io.nexusd.transport.tls.TlsContexts;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -108,6 +110,21 @@ public final class MqttFrontend {
         isDraining = true;
         wills.drain();
         listener.turnOff();
+    }
+
+    /**
+     * Completes when the router of a draining node has decided about all QoS 2 packets or the time has passed, with the
+     * number of sessions that still wait. Their packets would be published again at the next node.
+     */
+    public Future<Long> settled(int withinMs) {
+        List<Future<?>> undecided = new ArrayList<>(sessions.undecided());
+        return DrainWait.until(
+                node.vertx(),
+                () -> {
+                    undecided.removeIf(Future::isComplete);
+                    return undecided.size();
+                },
+                withinMs);
     }
 
     /** Disconnects the clients of a draining node, and passes their sessions to other nodes. */

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The PUBLISH packets of one connection. Those that arrive together go to the router together, and are acknowledged in order when it has
@@ -289,10 +288,6 @@ final class Publishes {
                 .findFirst()
                 .map(sent -> sent.answered.future())
                 .orElseGet(Future::succeededFuture);
-    }
-
-    Stream<String> unansweredTopics() {
-        return unanswered.stream().flatMap(sent -> sent.messages.stream()).map(Envelope::topic);
     }
 
     /** Takes the ids of the QoS 2 packets that have no answer from the session. */

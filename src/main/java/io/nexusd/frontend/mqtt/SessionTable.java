@@ -278,27 +278,22 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
         }
     }
 
+    /**
+     * The next node cannot learn that the router has refused a QoS 2 packet, so the session stays until the router has
+     * decided. A drain has waited for that as long as it can.
+     */
     private void send(ClientSession session, Reason reason, String text) {
         session.disconnect(reason, text);
         if (session.hasEnded()) {
             return;
         }
-        if (awaitsRouter(session)) {
-            whenDecided(session.earlierPublishes(), () -> send(session, reason, text));
-        } else {
-            release(session.epoch(), Optional.of(session.leave()));
-        }
-    }
-
-    /**
-     * The next node cannot learn that the router has refused a QoS 2 packet, so the session stays until the router has
-     * decided. A drain cannot wait. Nor can a session whose filters match its own publish, which awaits the move.
-     */
-    private boolean awaitsRouter(ClientSession session) {
         EarlierPublishes earlier = session.earlierPublishes();
-        return !earlier.isEmpty()
-                && !held.isSealed()
-                && !earlier.awaitSessionWith(session.filters().unshared());
+        if (earlier.isEmpty() || held.isSealed()) {
+            earlier.abandon();
+            release(session.epoch(), Optional.of(session.leave()));
+        } else {
+            whenDecided(earlier, () -> send(session, reason, text));
+        }
     }
 
     private void whenDecided(EarlierPublishes earlier, Runnable action) {
@@ -337,6 +332,14 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
                 SessionCodec.clientId(parcel),
                 "another-node",
                 "its session ends with " + parcel.messages().size() + " messages, because " + reason);
+    }
+
+    /** For each session, what completes when the router has decided about its QoS 2 packets. */
+    List<Future<?>> undecided() {
+        return held.opened().stream()
+                .<Future<?>>map(ClientSession::qos2Decided)
+                .filter(decided -> !decided.isComplete())
+                .toList();
     }
 
     /** Disconnects every client, and gives up the sessions so that other nodes continue them. */

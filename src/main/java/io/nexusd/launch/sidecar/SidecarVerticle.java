@@ -173,8 +173,8 @@ public final class SidecarVerticle extends VerticleBase {
     }
 
     private Future<Flushed> onFlushPublishes(Flush flush) {
-        List<Future<Long>> left =
-                workers.stream().map(worker -> worker.settled(flush.withinMs())).toList();
+        List<Future<Long>> left = new ArrayList<>(List.of(mqtt.settled(flush.withinMs())));
+        workers.forEach(worker -> left.add(worker.settled(flush.withinMs())));
         return Future.join(left)
                 .map(all -> new Flushed(left.stream().mapToLong(Future::result).sum()));
     }

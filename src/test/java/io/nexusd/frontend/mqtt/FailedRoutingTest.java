@@ -18,6 +18,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryContext;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -144,25 +145,52 @@ class FailedRoutingTest {
         }
     }
 
-    @Test
-    void shouldMoveASessionAtOnceForWhichItsOwnPublishWaits(@TempDir Path dir) throws Exception {
+    @ParameterizedTest(name = "the original fails: {0}")
+    @ValueSource(booleans = {true, false})
+    void shouldPublishOnceForASessionThatSubscribesToItsOwnTopic(boolean fails, @TempDir Path dir) throws Exception {
         CompletableFuture<Void> isDue = new CompletableFuture<>();
         String message = text("a/b") + "0007" + "01";
-        try (Pair nodes = new Pair(dir, after(isDue, DeliveryContext::next));
+        try (Pair nodes = new Pair(dir, after(isDue, fails ? FailedRoutingTest::fail : DeliveryContext::next));
                 RawClient first = RawClient.connected(nodes.firstPort, connect3("publisher", false));
                 RawClient second = new RawClient(nodes.secondPort)) {
             first.send(packet(0x82, "0001" + text("a/#") + "01")).read();
             assertThat(first.send(packet(PUBLISH_QOS_2, message) + PING).read()).isEqualTo("d0");
-
-            assertThat(second.send(connect3("publisher", false)).read()).isEqualTo("200100");
+            second.send(connect3("publisher", false) + packet(PUBLISH_QOS_2 | DUP, message));
+            assertThat(first.read()).as("the takeover").isEmpty();
 
             isDue.complete(null);
+
+            assertThat(second.read()).isEqualTo("200100");
+            assertThat(List.of(second.read(), second.read()))
+                    .containsExactlyInAnyOrder("500007", "32" + text("a/b") + "0001" + "01");
+            assertThat(second.send(packet(0x30, text("a/end"))).read()).isEqualTo("30" + text("a/end"));
         }
     }
 
     @Nested
     @LongRun
     class HangingRouter {
+        @Test
+        void shouldPublishTheRepetitionIfADrainLeavesTheOriginalUndecided(@TempDir Path dir) throws Exception {
+            String message = text("a/b") + "0007" + "01";
+            try (Pair nodes = new Pair(dir, never -> {});
+                    RawClient subscriber = RawClient.connected(nodes.secondPort, connect3("subscriber", true));
+                    RawClient first = RawClient.connected(nodes.firstPort, connect3("publisher", false));
+                    RawClient second = new RawClient(nodes.secondPort)) {
+                subscriber.send(packet(0x82, "0001" + text("a/#") + "00")).read();
+                assertThat(first.send(packet(PUBLISH_QOS_2, message) + PING).read())
+                        .isEqualTo("d0");
+
+                await(nodes.stopFirst());
+
+                assertThat(second.send(connect3("publisher", false)).read()).isEqualTo("200100");
+                assertThat(second.send(packet(PUBLISH_QOS_2 | DUP, message)).read())
+                        .isEqualTo("500007");
+                second.send(packet(0x30, text("a/end")));
+                assertThat(subscriber.read()).isEqualTo("30" + text("a/b") + "01");
+            }
+        }
+
         @Test
         void shouldPublishTheRepetitionIfTheRouterOfTheOriginalHangs(@TempDir Path dir) throws Exception {
             CompletableFuture<Void> isDue = new CompletableFuture<>();
@@ -196,6 +224,7 @@ class FailedRoutingTest {
         private final int secondPort = FreePort.tcp();
         private final Node first;
         private final Node second;
+        private Future<?> firstStopped;
 
         Pair(Path dir, Consumer<DeliveryContext<?>> onFirstPublish) throws Exception {
             int meshPort = FreePort.tcp();
@@ -220,9 +249,14 @@ class FailedRoutingTest {
             }
         }
 
+        Future<?> stopFirst() {
+            firstStopped = firstStopped == null ? first.stop() : firstStopped;
+            return firstStopped;
+        }
+
         @Override
         public void close() {
-            Future.join(first.stop(), second.stop()).await();
+            Future.join(stopFirst(), second.stop()).await();
         }
     }
 

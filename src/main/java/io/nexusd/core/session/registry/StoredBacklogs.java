@@ -76,13 +76,13 @@ public final class StoredBacklogs {
     }
 
     /** Those of some sessions that lack their route, or earlier messages from a log. */
-    public Roaming.Readers behind(Roaming.Readers readers) {
+    public Roaming.Behind behind(Roaming.Readers readers) {
         Optional<String> origin = readers.origin().map(NodeId::value);
-        return new Roaming.Readers(
-                readers.origin(),
+        return new Roaming.Behind(
                 readers.keys().stream()
                         .filter(key -> byKey.containsKey(key) && byKey.get(key).mayLack(origin))
-                        .toList());
+                        .toList(),
+                readers.keys().stream().filter(key -> !byKey.containsKey(key)).toList());
     }
 
     /** A stored session has got messages. Returns whether it is near enough to a refusal that its publishers should rather wait. */
