@@ -71,7 +71,10 @@ public final class NoteRules {
             case SESSION_CHANGES -> sessionChanges(note.getSessionChanges());
             case MIRROR_CHANGES -> sessionChanges(note.getMirrorChanges());
             case FULL_SESSIONS ->
-                note.getFullSessions().getFullList().forEach(full -> filters(List.of(full.getFilter())));
+                note.getFullSessions().getFullList().forEach(full -> {
+                    filters(List.of(full.getFilter()));
+                    filters(full.getDeniedList());
+                });
             case SEEK -> nodes(note.getSeek().getSilentHoldersList());
             case AWAIT_SESSIONS -> {
                 nodeIfAny(note.getAwaitSessions().getEnded());

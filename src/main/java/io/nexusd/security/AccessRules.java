@@ -195,6 +195,26 @@ public final class AccessRules {
                     && (limit == null || limit.mayReadPartOf(filter));
         }
 
+        /** The parts of a filter that rules allow to subscribe to. {@link #deniedParts} take precedence. */
+        public List<String> allowedParts(String filter) {
+            return topics(Action.SUBSCRIBE).stream()
+                    .flatMap(pattern -> FilterRelations.intersection(pattern, filter).stream())
+                    .flatMap(part -> limit == null ? Stream.of(part) : limit.allowedParts(part).stream())
+                    .distinct()
+                    .toList();
+        }
+
+        /** The topics of the rules that deny to subscribe to some of a filter. */
+        public List<String> deniedParts(String filter) {
+            Stream<String> own = denying.stream()
+                    .filter(rule -> rule.actions().contains(Action.SUBSCRIBE))
+                    .flatMap(rule -> rule.topics().stream())
+                    .filter(pattern -> FilterRelations.overlap(pattern, filter));
+            return Stream.concat(own, limit == null ? Stream.empty() : limit.deniedParts(filter).stream())
+                    .distinct()
+                    .toList();
+        }
+
         /**
          * Decides about a request for a reply on a topic, which a responder publishes with its own rights. The requester needs the right to
          * publish there itself, or to subscribe to the topic as an inbox. That it may read a topic which others rely on is not enough.

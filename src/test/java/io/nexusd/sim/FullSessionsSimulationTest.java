@@ -364,6 +364,31 @@ class FullSessionsSimulationTest {
     }
 
     @Test
+    void shouldRefuseTheReadableTopicsOfAFilterThatADenyRuleOverlaps(@TempDir Path directory) throws IOException {
+        Path rules = Files.writeString(directory.resolve("acl.yaml"), """
+                rules:
+                  - {who: [anonymous], allow: [publish, subscribe], topics: ['home/#']}
+                  - {who: [anonymous], deny: [subscribe], topics: ['home/alarm/#']}
+                """);
+        Simulation sim = mesh(2).set("mqtt.kept-sessions", "valve-*").set("acl.file", rules);
+        sim.applicationNetwork = "127.";
+        leaveSession(sim.up(), 0, "valve-1", "home/#");
+
+        int confirmed = fill(sim.node(1).client(), "home/light");
+
+        assertThat(confirmed).isLessThan(TOO_MANY);
+        for (SimNode node : sim.nodes()) {
+            assertThat(refusal(node.client(), "home/door", "m")).contains("`nexusd-cli MQTT END valve-1`");
+            assertThat(refusal(node.client(), "home/alarm/code", "m")).isEmpty();
+        }
+        MqttDevice valve = sim.mqtt(0);
+        valve.connect("valve-1");
+        sim.untilAsserted(() -> assertThat(trimmed(valve.texts())).isEqualTo(numbers(0, confirmed)));
+        sim.run(ofSeconds(2));
+        assertThat(refusal(sim.node(1).client(), "home/door", "m")).isEmpty();
+    }
+
+    @Test
     void shouldFindAPlaceForANewClientWithoutVisitingEverySession() {
         int limit = 1000;
         Simulation sim = new Simulation(1, 1)

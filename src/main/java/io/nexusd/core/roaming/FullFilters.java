@@ -11,13 +11,16 @@ import io.nexusd.model.Topic;
 import io.nexusd.proto.notes.Wire.FullSessions;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.telemetry.SafeText;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The filters of the full sessions of the mesh, whose publishers every node refuses. A node repeats its own while they are full, and those of
@@ -33,7 +36,14 @@ final class FullFilters {
     private static final int ENTRY_BYTES = 200;
     private static final int CACHED_TOPICS = 64;
 
-    private record Key(NodeId node, String filter) {}
+    /** What an entry stops. Sessions with the same filter may have different rights. */
+    private record Topics(String filter, List<String> denied, boolean isMqtt) {
+        Topics(FullSessions.Filter full) {
+            this(full.getFilter(), full.getDeniedList(), full.getMqtt());
+        }
+    }
+
+    private record Key(NodeId node, Topics topics) {}
 
     private record Stated(FullSessions.Filter filter, long atNs) {}
 
@@ -41,9 +51,9 @@ final class FullFilters {
     private final Map<Key, Stated> ofOthers = new LinkedHashMap<>();
     private final Map<String, Optional<String>> reasonsByTopic = new BoundedMap<>(CACHED_TOPICS);
 
-    private Map<String, FullSessions.Filter> own = Map.of();
-    /** All full filters; null after a change. */
-    private Map<String, FullSessions.Filter> all = Map.of();
+    private Map<Topics, FullSessions.Filter> own = Map.of();
+    /** All entries by their filters; null after a change. */
+    private Map<String, List<FullSessions.Filter>> all = Map.of();
 
     private List<String> wildcards = List.of();
     private long repeatedNs;
@@ -55,19 +65,21 @@ final class FullFilters {
 
     /** Replaces the filters of the sessions of this node. */
     void setOwn(List<FullSessions.Filter> filters) {
-        Map<String, FullSessions.Filter> before = own;
+        Map<Topics, FullSessions.Filter> before = own;
         own = new LinkedHashMap<>();
-        filters.forEach(one -> own.put(one.getFilter(), withPlainName(one)));
+        filters.forEach(one -> own.put(new Topics(one), withPlainName(one)));
         all = null;
-        List<String> freed = new ArrayList<>(before.keySet());
-        freed.removeIf(own::containsKey);
+        Set<String> freed = before.keySet().stream()
+                .filter(topics -> !own.containsKey(topics))
+                .map(Topics::filter)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
         if (!freed.isEmpty()) {
-            for (List<String> part : Parts.of(freed, String::length, NOTE_BYTES)) {
+            for (List<String> part : Parts.of(List.copyOf(freed), String::length, NOTE_BYTES)) {
                 peers.waves().tell(note(FullSessions.newBuilder().addAllFreed(part)));
             }
         }
         notes(own.values().stream()
-                        .filter(one -> !one.equals(before.get(one.getFilter())))
+                        .filter(one -> freed.contains(one.getFilter()) || !one.equals(before.get(new Topics(one))))
                         .toList())
                 .forEach(peers.waves()::tell);
     }
@@ -92,9 +104,13 @@ final class FullFilters {
     }
 
     void onNote(NodeId from, FullSessions note) {
-        note.getFreedList().forEach(filter -> otherBytes -= bytes(ofOthers.remove(new Key(from, filter))));
+        if (note.getFreedCount() > 0) {
+            Set<String> freed = Set.copyOf(note.getFreedList());
+            forget(entry -> entry.getKey().node().equals(from)
+                    && freed.contains(entry.getKey().topics().filter()));
+        }
         for (FullSessions.Filter filter : note.getFullList()) {
-            Key key = new Key(from, filter.getFilter());
+            Key key = new Key(from, new Topics(filter));
             Stated stated = new Stated(withPlainName(filter), peers.clock().nowNs());
             if (otherBytes - bytes(ofOthers.get(key)) + bytes(stated) <= MAX_BYTES) {
                 otherBytes += bytes(stated) - bytes(ofOthers.put(key, stated));
@@ -149,18 +165,19 @@ final class FullFilters {
     }
 
     private void index() {
-        all = new LinkedHashMap<>(own);
-        ofOthers.forEach((key, stated) -> all.putIfAbsent(key.filter(), stated.filter()));
+        all = Stream.concat(own.values().stream(), ofOthers.values().stream().map(Stated::filter))
+                .collect(Collectors.groupingBy(
+                        FullSessions.Filter::getFilter, LinkedHashMap::new, Collectors.toList()));
         wildcards = all.keySet().stream().filter(Topic::hasWildcard).toList();
         reasonsByTopic.clear();
     }
 
     private Optional<String> reason(String topic) {
-        return Optional.ofNullable(all.get(topic))
-                .or(() -> wildcards.stream()
-                        .filter(filter -> Topic.matches(filter, topic))
-                        .findFirst()
-                        .map(all::get))
+        return Stream.concat(Stream.of(topic), wildcards.stream().filter(filter -> Topic.matches(filter, topic)))
+                .flatMap(filter -> all.getOrDefault(filter, List.of()).stream())
+                .filter(full -> !full.getMqtt() || !Topic.isHiddenFromMqtt(full.getFilter(), topic))
+                .filter(full -> full.getDeniedList().stream().noneMatch(denied -> Topic.matches(denied, topic)))
+                .findFirst()
                 .map(FullFilters::text);
     }
 

@@ -4,8 +4,6 @@ import io.nexusd.core.session.BacklogOwner;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.notes.Wire.FullSessions;
 import io.nexusd.security.AccessRules;
-import io.nexusd.security.Action;
-import io.nexusd.security.FilterRelations;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,24 +16,28 @@ record SessionBacklog(ClientSession session, FilterSet filters) implements Backl
                 .filter(filter -> filter.qos() > 0)
                 .map(Filter::topics)
                 .flatMap(this::readableParts)
-                .map(topics -> FullSessions.Filter.newBuilder()
-                        .setFilter(topics)
-                        .setName(session.clientId())
-                        .setMqtt(true)
-                        .build())
+                .map(part -> part.setName(session.clientId()).setMqtt(true).build())
                 .toList();
     }
 
     /** A filter may be wider than the rights of its client, which must not stop topics that it cannot read. */
-    private Stream<String> readableParts(String topics) {
+    private Stream<FullSessions.Filter.Builder> readableParts(String topics) {
         Optional<AccessRules.Rights> rights = session.node().access().rights(session.caller());
         if (rights.isEmpty() || rights.get().subscribe(topics, "").allowed()) {
-            return Stream.of(topics);
+            return Stream.of(FullSessions.Filter.newBuilder().setFilter(topics));
         }
-        return rights.get().topics(Action.SUBSCRIBE).stream()
-                .flatMap(allowed -> FilterRelations.intersection(allowed, topics).stream())
-                .filter(part -> Topic.problemWithFilter(part).isEmpty())
-                .filter(part -> rights.get().subscribe(part, "").allowed());
+        return rights.get().allowedParts(topics).stream()
+                .filter(SessionBacklog::isValid)
+                .map(part -> FullSessions.Filter.newBuilder()
+                        .setFilter(part)
+                        .addAllDenied(rights.get().deniedParts(part).stream()
+                                .filter(SessionBacklog::isValid)
+                                .toList()));
+    }
+
+    /** An intersection, or a rule with the name of a principal, can be too long for a filter. */
+    private static boolean isValid(String filter) {
+        return Topic.problemWithFilter(filter).isEmpty();
     }
 
     @Override

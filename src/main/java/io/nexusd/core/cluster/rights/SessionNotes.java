@@ -134,7 +134,10 @@ final class SessionNotes {
                 .addAllFreed(Sidecar.only(all.getFreedList(), sidecar.rights()::mayPublishWithin));
         all.getFullList().stream()
                 .filter(one -> sidecar.rights().mayPublishWithin(one.getFilter()))
-                .forEach(one -> concerning.addFull(one.toBuilder().clearName()));
+                .forEach(one -> concerning.addFull(one.toBuilder()
+                        .clearName()
+                        .clearDenied()
+                        .addAllDenied(Sidecar.only(one.getDeniedList(), sidecar.rights()::mayPublishWithin))));
         return Optional.of(Note.newBuilder().setFullSessions(concerning).build());
     }
 

@@ -167,16 +167,18 @@ public final class StoredBacklogs {
 
     private void announceFull() {
         BacklogRoom room = store.room();
-        Map<String, FullSessions.Filter> byFilter = new LinkedHashMap<>();
+        Map<FullSessions.Filter, FullSessions.Filter> byTopics = new LinkedHashMap<>();
         owners.forEach((session, owner) -> {
             Mailbox mailbox = session.mailbox();
             mailbox.setFull(mailbox.isLossless()
                     && (mailbox.isFull() ? room.staysFull(bytesOf(session)) : room.isFull(bytesOf(session))));
             if (mailbox.isFull()) {
-                owner.fullFilters().forEach(one -> byFilter.putIfAbsent(one.getFilter(), one));
+                owner.fullFilters()
+                        .forEach(one ->
+                                byTopics.putIfAbsent(one.toBuilder().clearName().build(), one));
             }
         });
-        List<FullSessions.Filter> full = List.copyOf(byFilter.values());
+        List<FullSessions.Filter> full = List.copyOf(byTopics.values());
         if (!full.equals(announced)) {
             announced = full;
             bus.publish(Roaming.FULL, FullSessions.newBuilder().addAllFull(full).build());
