@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.proto.sidecar.WaitFor;
@@ -324,6 +325,34 @@ class RemoteCommitSimulationTest {
         sim.run(ofSeconds(60));
         assertThat(fleet.stream().map(device -> device.texts().size()).distinct())
                 .containsExactly(150);
+    }
+
+    @ParameterizedTest(name = "a log of {0} bytes")
+    @ValueSource(ints = {0, 2048})
+    void shouldNotConfirmWhatALinkHasDroppedAndTheLogHasEvicted(int logBytes) {
+        Simulation sim = planned(2, 1)
+                .set("mesh.outbound-queue-limit", 20)
+                .set("history.log-bytes", logBytes)
+                .up();
+        leaveDurable(sim, 0);
+        MqttDevice sensor = sim.mqtt(2);
+        sensor.connect("sensor");
+        breakLink(sim).endAfter(ofSeconds(1));
+
+        for (int id = 1; id <= 100; id++) {
+            sensor.send(MqttDevice.message("t", String.valueOf(id), 1, id).build());
+        }
+        sim.await("all answers", () -> sensor.packets(MqttMessageType.PUBACK).size() == 100);
+
+        List<String> confirmed = sensor.packets(MqttMessageType.PUBACK).stream()
+                .map(packet -> (MqttPubReplyMessageVariableHeader) packet.variableHeader())
+                .filter(answer -> answer.reasonCode() == 0)
+                .map(answer -> String.valueOf(answer.messageId()))
+                .toList();
+        GrpcSubscription index = sim.grpc(sim.node(0)).subscribe(durable());
+        sim.run(ofSeconds(5));
+        assertThat(index.payloads()).hasSizeBetween(1, 99).containsAll(confirmed);
+        timeOfPublish(sim, 2, "t");
     }
 
     @Test

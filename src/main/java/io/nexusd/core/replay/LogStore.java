@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The logs that this node holds, its own and inherited ones, and the fetches of other nodes from them. Does no I/O. Not thread-safe. */
@@ -53,6 +54,7 @@ final class LogStore {
     private final Deque<Request> completed = new ArrayDeque<>();
 
     private final OriginLog own;
+    private Consumer<StoredGap> onStoredGap = gap -> {};
 
     /** Creates a store that asks {@code isRouted} whether this node passes the messages of filters to a peer, or to its own subscriptions. */
     LogStore(NotePeers peers, Store store, BiPredicate<NodeId, List<String>> isRouted) {
@@ -77,11 +79,20 @@ final class LogStore {
 
     /** Reads a log of this node. One that it no longer holds has lost everything. */
     Page read(Fetch fetch, boolean isLive) {
-        OriginLog log = fetch.getOrigin().equals(peers.self().value()) ? own : inherited.get(fetch.getOrigin());
+        boolean isOwn = fetch.getOrigin().equals(peers.self().value());
+        OriginLog log = isOwn ? own : inherited.get(fetch.getOrigin());
         long head = clock.next();
-        return log == null
+        Page page = log == null
                 ? new Page(List.of(), head, head, true)
                 : log.read(byAge(fetch, clocks.get(fetch.getOrigin())), head, isLive);
+        if (isOwn && fetch.getStored() && page.evictedThrough() > fetch.getAfter()) {
+            onStoredGap.accept(new StoredGap(fetch.getFiltersList(), fetch.getAfter(), page.evictedThrough()));
+        }
+        return page;
+    }
+
+    void onStoredGap(Consumer<StoredGap> action) {
+        onStoredGap = action;
     }
 
     /** Makes a fetch with an age begin at the reading that the clock of its origin had then. That clock may be null. */

@@ -194,6 +194,11 @@ public final class ReplayNode {
         return firstNumber;
     }
 
+    /** Sets what learns of the gaps of stored sessions in the log of this node, before these sessions do. */
+    public void onStoredGap(Consumer<StoredGap> action) {
+        logs.onStoredGap(action);
+    }
+
     /** The matching messages of this node after a number, as far as its log has them. */
     public Page publishedAfter(long number, String filter) {
         return logs.read(

@@ -1,5 +1,6 @@
 package io.nexusd.core.routing;
 
+import io.nexusd.core.replay.StoredGap;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Sender;
 import java.util.ArrayList;
@@ -11,8 +12,11 @@ import java.util.stream.Stream;
 final class AwaitedCommit {
     private final BitSet refusable = new BitSet();
 
+    /** Those that a stored session did not find in the origin log. */
+    private final BitSet evicted = new BitSet(0);
+
     /** By index in the burst; null for the other publishes. */
-    private final List<String> topics = new ArrayList<>();
+    private final List<Envelope> messages = new ArrayList<>();
 
     private long lastNumber;
 
@@ -30,10 +34,10 @@ final class AwaitedCommit {
     /** Adds a publish. The indexes ascend. */
     void add(int index, Envelope message, boolean isForwarded) {
         refusable.set(index, isRefusable(message));
-        while (topics.size() < index) {
-            topics.add(null);
+        while (messages.size() < index) {
+            messages.add(null);
         }
-        topics.add(message.topic());
+        messages.add(message);
         if (isForwarded) {
             onForwarded(message);
         }
@@ -63,13 +67,29 @@ final class AwaitedCommit {
     }
 
     Stream<String> topics() {
-        return topics.stream().flatMap(Stream::ofNullable);
+        return messages.stream().flatMap(Stream::ofNullable).map(Envelope::topic);
+    }
+
+    void onGap(StoredGap gap) {
+        for (int index = evicted.nextClearBit(0); index < messages.size(); index = evicted.nextClearBit(index + 1)) {
+            Envelope message = messages.get(index);
+            evicted.set(index, message != null && gap.includes(message.topic(), message.number()));
+        }
+    }
+
+    /** The indexes of those that lie in the gap of a stored session, and whose publishers can be told of it. */
+    Stream<Integer> evicted() {
+        return evicted.stream().filter(refusable::get).boxed();
+    }
+
+    boolean hasEvicted() {
+        return !evicted.isEmpty();
     }
 
     /** The indexes of those that a failure concerns, and whose publishers can be told of it. */
     Stream<Integer> refusable(Unconfirmed failure) {
         return refusable.stream()
-                .filter(index -> failure.concerns(topics.get(index)))
+                .filter(index -> failure.concerns(messages.get(index).topic()))
                 .boxed();
     }
 }

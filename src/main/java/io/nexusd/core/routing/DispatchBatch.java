@@ -334,6 +334,9 @@ final class DispatchBatch implements JobBatch {
             all = all.compose(v -> outcome).map(problem -> {
                 problem.ifPresent(failure -> fail(
                         awaited.getValue().refusable(failure), failure.reason(), Routing.Refused.Cause.UNAVAILABLE));
+                if (awaited.getValue().hasEvicted()) {
+                    fail(awaited.getValue().evicted(), Unconfirmed.EVICTED, Routing.Refused.Cause.UNAVAILABLE);
+                }
                 return null;
             });
         }

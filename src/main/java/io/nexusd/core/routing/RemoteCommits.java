@@ -4,6 +4,7 @@ import io.nexusd.bus.Membership;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.memory.Account;
+import io.nexusd.core.replay.StoredGap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.notes.Wire.Committed;
@@ -40,6 +41,9 @@ final class RemoteCommits implements NoteExchange.Protocol {
     private final Account memory;
     private final Map<NodeId, Deque<Wait>> waits = new LinkedHashMap<>();
 
+    /** All publishes that wait, here or for a takeover. */
+    private final Set<AwaitedCommit> awaited = new LinkedHashSet<>();
+
     /** The nodes that have not answered in time. Publishers wait for such a node once, and again after its next report. */
     private final Set<NodeId> overdue = new LinkedHashSet<>();
 
@@ -51,6 +55,16 @@ final class RemoteCommits implements NoteExchange.Protocol {
 
     /** Waits for a node whose stored sessions want some publishes. The result is empty if they are confirmed. */
     Future<Optional<Unconfirmed>> await(NodeId peer, AwaitedCommit publishes) {
+        awaited.add(publishes);
+        return awaitSessions(peer, publishes).andThen(any -> awaited.remove(publishes));
+    }
+
+    /** A session that has got a gap counts as caught up, so its node will report a commit that lacks these messages. */
+    void onGap(StoredGap gap) {
+        awaited.forEach(publishes -> publishes.onGap(gap));
+    }
+
+    private Future<Optional<Unconfirmed>> awaitSessions(NodeId peer, AwaitedCommit publishes) {
         if (publishes.lastNumber() == 0 || !peers.isMember(peer)) {
             return takeovers.await(peer, publishes);
         }

@@ -183,6 +183,7 @@ public final class RouterVerticle extends VerticleBase {
                 notes::wake);
         HolderNews holders = new HolderNews(notes.peers(), takeovers);
         commits = new RemoteCommits(notes.peers(), takeovers, bus.memory().open(Holder.SUBSCRIPTIONS));
+        replay.node().onStoredGap(commits::onGap);
         commitReports = new CommitReports(notes.peers(), roaming);
         replay.setInterruptionListener(commitReports::onInterrupted);
         early = new EarlyPublishes(

@@ -8,6 +8,9 @@ import java.util.Set;
  * @param topics those of the publishes; empty for all that have waited together
  */
 record Unconfirmed(String reason, Set<String> topics) {
+    static final String EVICTED = text(
+            "another node",
+            "the origin log no longer had the message when that session asked for it; publish it again, or raise history.log-bytes");
 
     /** For all publishes that the sessions of a node want. */
     static Unconfirmed at(String nodeName, String cause) {
