@@ -280,7 +280,7 @@ public final class GroupMembers {
         if (group == null) {
             return;
         }
-        groups.widen(group, state.getAudience());
+        groups.widen(group, state);
         if (isLearned) {
             // Members without acknowledgements do not begin a group, so their rosters were not applied.
             rosters.nodesWith(group.key).stream()

@@ -305,7 +305,7 @@ public final class GroupTable {
             group.nodes.remove(node);
         } else {
             group.nodes.put(node, state);
-            widen(group, state.getAudience());
+            widen(group, state);
         }
         charge(group);
         Collection<GroupState> states = group.nodes.values();
@@ -339,7 +339,12 @@ public final class GroupTable {
         }
     }
 
-    void widen(Group group, Audience stated) {
+    /** A node of release 0.6 states neither an audience nor its MQTT workers. In doubt a group collects a message. */
+    void widen(Group group, GroupState state) {
+        widen(group, state.getWorkers() > state.getMqttWorkers() ? Audience.AUDIENCE_ANY : state.getAudience());
+    }
+
+    private void widen(Group group, Audience stated) {
         if (stated != Audience.UNRECOGNIZED && stated.getNumber() > group.audience.getNumber()) {
             group.audience = stated;
             store(group);
@@ -348,14 +353,12 @@ public final class GroupTable {
 
     /** Takes a row of {@link Table#GROUPS}. The group waits for its workers as if they had just left. */
     public void restore(Row row) {
-        // The rows of release 0.6 have only the policy.
+        // The rows of release 0.6 have only the policy. Such a group may have had any workers.
         String[] lines = row.state().toUtf8String().split("\n", -1);
         Group group = obtain(row.key(), clock.next(), 0);
         group.whenFull = group.whenFull.or(() -> BacklogPolicy.named(lines[0]));
         group.since = lines.length > 1 ? Math.min(group.since, Long.parseLong(lines[1])) : group.since;
-        if (lines.length > 2) {
-            widen(group, Audience.forNumber(Integer.parseInt(lines[2])));
-        }
+        widen(group, lines.length > 2 ? Audience.forNumber(Integer.parseInt(lines[2])) : Audience.AUDIENCE_ANY);
         store(group);
     }
 

@@ -5,15 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings.BacklogPolicy;
+import io.nexusd.proto.notes.Wire.Audience;
 import io.nexusd.proto.notes.Wire.GroupState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupTableTest extends JobFixture {
+    private static final String WILDCARD = "$share/w/#";
+    private static final String DOLLAR = "%$aws/x";
+
     private List<Group> collecting() {
         return groups.matching("j/1");
     }
@@ -114,5 +122,30 @@ class GroupTableTest extends JobFixture {
         assertThat(group(GROUP)).isNotNull();
 
         assertThat(groups.keysIfFull(key -> true)).hasSize(16_385).contains(GROUP);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "block", "block\n5"})
+    void shouldCollectEveryTopicForARowWithoutAnAudience(String state) {
+        disk.put(Table.GROUPS, WILDCARD, 0, Bytes.utf8(state), null);
+        disk.rows(Table.GROUPS).forEach(groups::restore);
+
+        mqttWorker(WILDCARD);
+
+        assertThat(groups.get(WILDCARD).takes(DOLLAR)).isTrue();
+        assertThat(restarted().get(WILDCARD).audience).isEqualTo(Audience.AUDIENCE_ANY);
+    }
+
+    @Test
+    void shouldCollectEveryTopicAfterAWorkerOfANodeThatStatesNoAudience() {
+        NodeId older = server("a");
+        mqttWorker(WILDCARD);
+        Group group = groups.get(WILDCARD);
+        assertThat(group.takes(DOLLAR)).isFalse();
+
+        groups.update(group, older, GroupState.newBuilder().setWorkers(1).build());
+        groups.update(group, older, null);
+
+        assertThat(group.takes(DOLLAR)).isTrue();
     }
 }
