@@ -4,6 +4,9 @@ import static io.nexusd.sim.GrpcClient.numbers;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttQoS;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.sim.load.Simulated;
 import org.junit.jupiter.api.Test;
@@ -72,5 +75,33 @@ class MqttGroupsSimulationTest {
         GrpcSubscription second = worker(sim.grpc(sim.node(node)));
         sim.run(ofSeconds(30));
         assertThat(second.payloads()).containsExactlyInAnyOrderElementsOf(numbers(0, 50));
+    }
+
+    @Test
+    void shouldPassOverMqttMembersWithoutAcknowledgements() {
+        Simulation sim = mesh().up();
+        for (int node = 0; node < 3; node++) {
+            MqttDevice device = sim.mqtt(node);
+            device.connect("member" + node);
+            device.exchange(
+                    MqttMessageBuilders.subscribe()
+                            .messageId(1)
+                            .addSubscription(MqttQoS.AT_MOST_ONCE, "$share/g/#")
+                            .build(),
+                    MqttMessageType.SUBACK);
+        }
+        sim.run(ofSeconds(2));
+        sim.node(0).client().publish(DOLLAR, "for nobody");
+        sim.run(ofSeconds(2));
+        GrpcSubscription other = sim.node(2).client().subscribe(GrpcClient.awaiting("#").setGroup("g"));
+        sim.run(ofSeconds(2));
+
+        for (int node = 0; node < 3; node++) {
+            sim.node(node).client().publishNumbers(DOLLAR, 20 * node, 20 * node + 20);
+        }
+        sim.run(ofSeconds(2));
+
+        assertThat(other.payloads()).containsExactlyInAnyOrderElementsOf(numbers(0, 60));
+        sim.nodes().forEach(SimNode::awaitBalance);
     }
 }

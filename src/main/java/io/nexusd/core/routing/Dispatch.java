@@ -258,7 +258,7 @@ final class Dispatch {
         int interestedPeers = receivers.size();
         if (envelope.retain() || !route.sharedFilters().isEmpty()) {
             ReceiverList peers = new ReceiverList(route.peers());
-            assignments = assignToGroups(route.sharedFilters(), plan.pulling(), peers);
+            assignments = assignToGroups(envelope.topic(), route.sharedFilters(), plan.pulling(), peers);
             interestedPeers = peers.size();
             if (envelope.retain()) {
                 peers.addAll(routes.neighbours(envelope.topic()));
@@ -324,15 +324,16 @@ final class Dispatch {
     }
 
     /** Chooses a member of each group that does not pull. Returns those on this node, and adds the nodes of the others to the peers. */
-    private List<Assignment> assignToGroups(List<String> sharedFilters, List<String> jobGroups, ReceiverList peers) {
+    private List<Assignment> assignToGroups(
+            String topic, List<String> sharedFilters, List<String> jobGroups, ReceiverList peers) {
         List<Assignment> assignments = new ArrayList<>();
         for (String sharedFilter : sharedFilters) {
             if (jobGroups.contains(sharedFilter)) {
                 continue;
             }
-            Optional<Long> member = routes.groups().isTurnOfNodes(sharedFilter)
+            Optional<Long> member = routes.groups().isTurnOfNodes(sharedFilter, topic)
                     ? Optional.empty()
-                    : routes.groups().assignMember(sharedFilter);
+                    : routes.groups().assignMember(sharedFilter, topic);
             if (member.isPresent()) {
                 DispatchBatch.assign(assignments, new Assignment(member.get(), sharedFilter, 0));
             } else {
@@ -368,7 +369,7 @@ final class Dispatch {
         List<String> sharedFilters = incoming.sharedFilters();
         List<Assignment> assignments = sharedFilters.isEmpty() ? List.of() : new ArrayList<>();
         for (String sharedFilter : sharedFilters) {
-            Optional<Long> member = routes.groups().assignMember(sharedFilter);
+            Optional<Long> member = routes.groups().assignMember(sharedFilter, envelope.topic());
             if (member.isPresent()) {
                 DispatchBatch.assign(
                         assignments,

@@ -4,6 +4,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.TopicTrie;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +25,7 @@ public final class GroupAssignment {
     private static final class Holders {
         final List<Long> members = new ArrayList<>();
         final List<NodeId> nodes = new ArrayList<>();
-        /** The members that want no preference. */
+        /** The MQTT clients among the members. They want no preference. */
         final Set<Long> spreading = new HashSet<>();
 
         int turn;
@@ -50,10 +51,11 @@ public final class GroupAssignment {
     }
 
     /** Whether a message of this node goes to another node although there are members here. Advances that turn. */
-    boolean isTurnOfNodes(String sharedFilter) {
+    boolean isTurnOfNodes(String sharedFilter, String topic) {
         Holders holders = holdersBySharedFilter.get(sharedFilter);
         return holders != null
                 && !holders.spreading.isEmpty()
+                && !SharedFilter.isHiddenFromMqtt(sharedFilter, topic)
                 && Math.floorMod(holders.spreadTurn++, holders.members.size() + holders.nodes.size())
                         >= holders.members.size();
     }
@@ -79,18 +81,18 @@ public final class GroupAssignment {
         }
     }
 
-    /** The next member on this node, if there is one. Advances the turn. */
-    Optional<Long> assignMember(String sharedFilter) {
-        Optional<Long> next = nextMember(sharedFilter);
+    /** The next member on this node that may get a topic, if there is one. Advances the turn. */
+    Optional<Long> assignMember(String sharedFilter, String topic) {
+        Optional<Long> next = nextMember(sharedFilter, topic);
         next.ifPresent(member -> holdersBySharedFilter.get(sharedFilter).turn++);
         return next;
     }
 
     /** The next member on this node other than this one, if there is one. Advances the turn. */
-    Optional<Long> assignMemberExcept(String sharedFilter, long excepted) {
-        Optional<Long> next = assignMember(sharedFilter);
+    Optional<Long> assignMemberExcept(String sharedFilter, String topic, long excepted) {
+        Optional<Long> next = assignMember(sharedFilter, topic);
         return next.isPresent() && next.get() == excepted
-                ? assignMember(sharedFilter).filter(member -> member != excepted)
+                ? assignMember(sharedFilter, topic).filter(member -> member != excepted)
                 : next;
     }
 
@@ -113,10 +115,35 @@ public final class GroupAssignment {
         return Optional.empty();
     }
 
-    /** The next member on this node, without advancing the turn. */
-    Optional<Long> nextMember(String sharedFilter) {
+    /** The next member on this node that may get a topic, without advancing the turn. */
+    Optional<Long> nextMember(String sharedFilter, String topic) {
         Holders holders = holdersBySharedFilter.get(sharedFilter);
-        return holders == null ? Optional.empty() : atTurn(holders.members, holders.turn);
+        if (holders == null) {
+            return Optional.empty();
+        }
+        List<Long> members = SharedFilter.isHiddenFromMqtt(sharedFilter, topic)
+                ? holders.members.stream()
+                        .filter(member -> !holders.spreading.contains(member))
+                        .toList()
+                : holders.members;
+        return atTurn(members, holders.turn);
+    }
+
+    /** Whether this node has members, and all are MQTT clients from which the filter hides a topic. */
+    boolean isHiddenFromAll(String sharedFilter, String topic) {
+        Holders holders = holdersBySharedFilter.get(sharedFilter);
+        return holders != null
+                && !holders.members.isEmpty()
+                && holders.spreading.size() == holders.members.size()
+                && SharedFilter.isHiddenFromMqtt(sharedFilter, topic);
+    }
+
+    /** The node with members that follows a node in the ring of their ids, among those that meet a condition. */
+    Optional<NodeId> nodeAfter(String sharedFilter, NodeId node, Predicate<NodeId> condition) {
+        return nodes(sharedFilter).stream()
+                .filter(condition)
+                .min(Comparator.comparing((NodeId id) -> id.compareTo(node) < 0)
+                        .thenComparing(Comparator.naturalOrder()));
     }
 
     /** The next node with members, without advancing the turn. */

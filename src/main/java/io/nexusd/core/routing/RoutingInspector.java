@@ -90,13 +90,13 @@ final class RoutingInspector {
         List<String> pulled = jobs.groupsOf(topic);
         route.sharedFilters().stream()
                 .filter(text -> !pulled.contains(text))
-                .forEach(text -> response.addGroups(group(text, false)));
-        jobs.distinct(pulled).forEach(text -> response.addGroups(group(text, true)));
+                .forEach(text -> response.addGroups(group(text, topic, false)));
+        jobs.distinct(pulled).forEach(text -> response.addGroups(group(text, topic, true)));
         new RetainedView(retained).of(topic).ifPresent(response::setRetained);
         return response.setPeersIfRetained(routes.peers().size()).build();
     }
 
-    private ExplainedGroup.Builder group(String text, boolean isJob) {
+    private ExplainedGroup.Builder group(String text, String topic, boolean isJob) {
         SharedFilter shared = SharedFilter.of(text).orElseThrow();
         GroupAssignment groups = routes.groups();
         ExplainedGroup.Builder group =
@@ -105,7 +105,7 @@ final class RoutingInspector {
         groups.nodes(text).forEach(id -> group.addNodes(id.value()));
         if (!isJob) {
             groups.nextNode(text).ifPresent(id -> group.setNext(id.value()));
-            groups.nextMember(text)
+            groups.nextMember(text, topic)
                     .ifPresent(handle -> group.setNext(handle.toString()).setNextIsLocal(true));
         }
         return group.setJobs(isJob);

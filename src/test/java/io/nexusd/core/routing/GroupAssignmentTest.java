@@ -28,7 +28,7 @@ class GroupAssignmentTest {
         assertThat(matched("a/b")).containsExactly(FILTER);
         groups.removeNode(FILTER, new NodeId("n"));
         assertThat(matched("a/b")).isEmpty();
-        assertThat(groups.assignMember(FILTER)).isEmpty();
+        assertThat(groups.assignMember(FILTER, "a/b")).isEmpty();
         assertThat(groups.assignNode(FILTER)).isEmpty();
     }
 
@@ -36,10 +36,10 @@ class GroupAssignmentTest {
     void shouldAssignToMembersRoundRobin() {
         groups.addMember(FILTER, 1);
         groups.addMember(FILTER, 2);
-        assertThat(groups.assignMember(FILTER)).contains(1L);
-        assertThat(groups.assignMember(FILTER)).contains(2L);
-        assertThat(groups.assignMember(FILTER)).contains(1L);
+        assertThat(groups.assignMember(FILTER, "a/b")).contains(1L);
+        assertThat(groups.assignMember(FILTER, "a/b")).contains(2L);
+        assertThat(groups.assignMember(FILTER, "a/b")).contains(1L);
         groups.removeMember(FILTER, 1);
-        assertThat(groups.assignMember(FILTER)).contains(2L);
+        assertThat(groups.assignMember(FILTER, "a/b")).contains(2L);
     }
 }
