@@ -46,6 +46,9 @@ class MqttGroupsSimulationTest {
         Simulation sim = mesh().up();
         MqttDevice member = member(sim, 0);
         sim.nodes().forEach(MqttGroupsSimulationTest::assertNoJob);
+        assertThat(sim.node(1).view("/explainz?topic=aws/x").encode()).contains("\"g\"");
+        assertThat(sim.node(1).view("/explainz?topic=%25$aws/x").getJsonArray("groups"))
+                .isEmpty();
         member.disconnect();
 
         sim.nodes().forEach(SimNode::kill);

@@ -90,8 +90,12 @@ final class RoutingInspector {
         List<String> pulled = jobs.groupsOf(topic);
         route.sharedFilters().stream()
                 .filter(text -> !pulled.contains(text))
+                .filter(text -> !routes.groups().isHiddenFromAll(text, topic) || routes.hasNode(text))
                 .forEach(text -> response.addGroups(group(text, topic, false)));
-        jobs.distinct(pulled).forEach(text -> response.addGroups(group(text, topic, true)));
+        List<String> takers = pulled.stream()
+                .filter(text -> jobs.node().members().takes(text, topic))
+                .toList();
+        jobs.distinct(takers).forEach(text -> response.addGroups(group(text, topic, true)));
         new RetainedView(retained).of(topic).ifPresent(response::setRetained);
         return response.setPeersIfRetained(routes.peers().size()).build();
     }

@@ -114,6 +114,12 @@ public final class GroupMembers {
         });
     }
 
+    /** Whether a group collects a topic that its filter matches. */
+    public boolean takes(String key, String topic) {
+        Group group = groups.get(key);
+        return group != null && group.takes(topic);
+    }
+
     public boolean isSpread(String key) {
         return workers.of(key).stream().anyMatch(worker -> worker.isMqtt);
     }
