@@ -12,6 +12,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Messages between applications, router and peers. A burst of messages is one record. They are routed by the {@link Interests}. */
 public final class Routing {
@@ -307,10 +308,17 @@ public final class Routing {
      *
      * @param elsewhere whether the publishes of the burst have other receivers too, on other nodes or at another frontend
      * @param awaitsCommit whether a publisher waits until stored sessions have the messages on disk
+     * @param awaitedElsewhere the indexes of the deliveries whose publishers also wait for a job or for another commit
      */
-    public record Deliver(List<Delivery> deliveries, boolean elsewhere, boolean awaitsCommit) {
+    public record Deliver(
+            List<Delivery> deliveries, boolean elsewhere, boolean awaitsCommit, Set<Integer> awaitedElsewhere) {
         public Deliver {
             deliveries = List.copyOf(deliveries);
+            awaitedElsewhere = Set.copyOf(awaitedElsewhere);
+        }
+
+        public Deliver(List<Delivery> deliveries, boolean elsewhere, boolean awaitsCommit) {
+            this(deliveries, elsewhere, awaitsCommit, Set.of());
         }
     }
 

@@ -283,11 +283,16 @@ final class Dispatch {
         } else {
             batch.countReceivers(known);
         }
-        if (isEarly && StoredPromise.covers(envelope) && early.orElseThrow().keep(envelope, known > 0)) {
+        boolean isKeptEarly =
+                isEarly && StoredPromise.covers(envelope) && early.orElseThrow().keep(envelope, known > 0);
+        if (isKeptEarly) {
             batch.addEarly(index, known == 0 && AwaitedCommit.isRefusable(envelope));
         }
         if (subscriptions > 0) {
             batch.deliver(index, new Delivery(envelope, route.subscriptions(), assignments, false));
+            if (jobs > 0 || isKeptEarly || !route.storing().isEmpty()) {
+                batch.awaitElsewhere();
+            }
         }
         latecomers.keep(envelope, receivers, route.sharedFilters(), nowNs);
         batch.forward(index, envelope, receivers);

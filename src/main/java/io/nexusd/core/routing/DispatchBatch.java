@@ -67,6 +67,7 @@ final class DispatchBatch implements JobBatch {
     /** The retained publishes that are acknowledged also if they are not stored. */
     private final Set<Integer> unrefusable = new HashSet<>(0);
 
+    private final Set<Integer> awaitedElsewhere = new HashSet<>(0);
     private Map<NodeId, AwaitedCommit> commits = Map.of();
     private int unstored;
 
@@ -95,6 +96,15 @@ final class DispatchBatch implements JobBatch {
         targets += delivery.targets();
         deliveryIndexes[deliveries.size()] = index;
         deliveries.add(delivery);
+    }
+
+    /** Notes that the commit of the stored sessions of this node does not suffice to confirm the last delivery. */
+    void awaitElsewhere() {
+        awaitedElsewhere.add(deliveries.size() - 1);
+    }
+
+    Set<Integer> awaitedElsewhere() {
+        return awaitedElsewhere;
     }
 
     /** Adds a message for peers, if there are any. */

@@ -472,7 +472,10 @@ public final class RouterVerticle extends VerticleBase {
                 : bus.request(
                                 Routing.DELIVER,
                                 new Routing.Deliver(
-                                        batch.deliveries(), !batch.forwardings().isEmpty(), awaitsCommit))
+                                        batch.deliveries(),
+                                        !batch.forwardings().isEmpty(),
+                                        awaitsCommit,
+                                        batch.awaitedElsewhere()))
                         .map(delivered -> batch.onDelivered(delivered, roaming.whyInMemory()))
                         .otherwise(List.of());
     }

@@ -47,7 +47,12 @@ public final class StoredDeliveries {
             return registry.deliver(withoutStored(deliver, kept))
                     .map(delivered -> new Delivered(delivered.overflows(), kept, refusal.get()));
         }
-        kept.forEach(index -> store.onQueued(deliveries.get(index).envelope().messageId()));
+        for (int index : kept) {
+            // A stored packet id confirms the repetition of its packet, so it must not precede any copy of the message.
+            if (!deliver.awaitedElsewhere().contains(index)) {
+                store.onQueued(deliveries.get(index).envelope().messageId());
+            }
+        }
         return registry.deliver(deliver)
                 .compose(delivered -> store.committed()
                         .compose(v -> store.shortfall()

@@ -336,7 +336,7 @@ public final class SessionStore {
 
     /**
      * Has a change made when a message that is being published reaches a stored session, so that both are in one commit. The reply to the
-     * publish follows that commit. {@link #withdraw} has to be called then.
+     * publish follows that commit. The change is not made if the publish also waits for a job or another node. {@link #withdraw} has to be called then.
      */
     public void accompany(String messageId, Runnable change) {
         companions.put(messageId, change);
