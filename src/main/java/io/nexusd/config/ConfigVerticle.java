@@ -292,7 +292,7 @@ public final class ConfigVerticle extends VerticleBase {
         Snapshot snapshot = content.files();
         EffectiveConfig inForce = current;
         return vertx.executeBlocking(() -> {
-                    Evaluation.Result result = keepingIdentity(inForce, evaluate(inForce, content));
+                    Evaluation.Result result = checkChange(inForce, evaluate(inForce, content));
                     return new Evaluated(
                             result,
                             result.config().isPresent()
@@ -319,11 +319,15 @@ public final class ConfigVerticle extends VerticleBase {
                 : Evaluation.evaluate(content.sourcesFrom(inForce.sources()), snapshot, inForce.security());
     }
 
-    private static Evaluation.Result keepingIdentity(EffectiveConfig inForce, Evaluation.Result result) {
-        return result.config()
-                .flatMap(next -> otherPrincipal(inForce, next).or(() -> MeshDeparture.problem(inForce, next)))
-                .map(Evaluation.Result::failed)
-                .orElse(result);
+    /** Rejects a valid configuration to which a running node must not change. */
+    private static Evaluation.Result checkChange(EffectiveConfig inForce, Evaluation.Result result) {
+        List<Problem> problems = new ArrayList<>();
+        result.config().ifPresent(next -> {
+            otherPrincipal(inForce, next).ifPresent(problems::add);
+            MeshDeparture.problem(inForce, next).ifPresent(problems::add);
+            problems.addAll(LostProtection.problems(inForce, next));
+        });
+        return problems.isEmpty() ? result : new Evaluation.Result(Optional.empty(), problems, List.of());
     }
 
     /** The instance id of a restricted sidecar is derived from its principal, so the other nodes would refuse it under another. */

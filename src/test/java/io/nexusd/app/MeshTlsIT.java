@@ -102,7 +102,7 @@ class MeshTlsIT {
             certificates.replaceAuthority();
             certificates.node("n1");
         });
-        files.get(0).unset("tls.denied").write();
+        files.get(0).set("tls.denied", "").write();
         await().atMost(LIMIT)
                 .until(() ->
                         daemons.get(0).logLines().stream().anyMatch(line -> line.contains("TLS handshake failed")));

@@ -29,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -127,6 +129,43 @@ class ConfigVerticleTest {
 
         assertThat(effective().getLastReloadProblemsList()).noneMatch(problem -> problem.contains(remedy));
         nextChange(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "auth.required, false",
+        "acl.file, ''",
+        "admin.auth, views",
+        "mesh.tls.mode, off",
+        "app.tls.mode, off",
+        "admin.tls.mode, off",
+        "mesh.tls.peers, ''",
+        "mesh.tls.sidecars, ''",
+        "tls.denied, ''",
+        "discovery.keys, ''"
+    })
+    void shouldNotDropAProtectionBecauseALineIsMissing(String key, String off) throws IOException {
+        String others = Stream.of("tls.cert", "tls.key", "tls.ca", "auth.tokens", "mesh.tls.mode")
+                .filter(other -> !other.equals(key))
+                .map(ConfigVerticleTest::sampleLine)
+                .collect(Collectors.joining());
+        replaceFile(others + sampleLine(key));
+        start(false);
+        String remedy = key + ": " + (off.isEmpty() ? "\"\"" : off);
+
+        replaceFile(others);
+
+        assertThat(reload().problems()).singleElement().asString().contains(remedy);
+        assertThat(changes).isEmpty();
+
+        replaceFile(others + remedy + "\n");
+        assertThat(reload().changedKeys()).containsExactly(key);
+        replaceFile(others);
+        assertThat(reload().successful()).isTrue();
+    }
+
+    private static String sampleLine(String key) {
+        return key + ": '" + Samples.first(Keys.BY_PATH.get(key)) + "'\n";
     }
 
     @Test

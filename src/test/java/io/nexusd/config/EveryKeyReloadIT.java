@@ -43,6 +43,10 @@ class EveryKeyReloadIT {
     private static final Set<String> NOT_ALONE =
             Set.of("tls.cert", "tls.key", "app.tls.cert", "app.tls.key", "auth.required", "discovery.verify");
 
+    /** Protections, which only an explicit value ends. */
+    private static final Set<String> STAY_WITHOUT_LINE =
+            Set.of("acl.file", "admin.auth", "mesh.tls.mode", "app.tls.mode", "admin.tls.mode", "discovery.keys");
+
     @TempDir
     Path dir;
 
@@ -132,10 +136,10 @@ class EveryKeyReloadIT {
                 awaitInForce(shown, key, value.getValue());
             }
             check(key, true);
-            if (usual == null) {
+            if (usual == null && !STAY_WITHOUT_LINE.contains(key)) {
                 file.unset(key);
             } else {
-                file.set(key, usual);
+                file.set(key, before);
             }
             file.write();
             hangUp(edited);

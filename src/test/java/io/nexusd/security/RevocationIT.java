@@ -180,7 +180,7 @@ class RevocationIT {
     }
 
     private static void writeValidFiles() throws IOException {
-        config.unset("tls.denied").rename();
+        config.set("tls.denied", "").rename();
         write("tokens", line("one") + line("two"));
         write("clients", Files.readString(dir.resolve("root.pem")));
         write("acl", RULES);

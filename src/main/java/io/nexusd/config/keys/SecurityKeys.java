@@ -85,7 +85,7 @@ public final class SecurityKeys {
             "app.tls.cert", "Certificate of the listener for applications, if it is not that of the node, in PEM.");
     public static final Key<String> APP_TLS_KEY = path("app.tls.key", "Private key of that certificate, in PEM.");
 
-    static final Key<AdminAuth> ADMIN_AUTH = Key.of(
+    public static final Key<AdminAuth> ADMIN_AUTH = Key.of(
                     "admin.auth",
                     oneOf(AdminAuth.class, ValueTypes::lowerCase),
                     "config",

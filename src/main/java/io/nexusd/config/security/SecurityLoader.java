@@ -93,7 +93,9 @@ public final class SecurityLoader {
             parsed.problems().forEach(problem -> problem(SecurityKeys.ACL_FILE, problem));
             parsed.warnings().forEach(warning -> warning(SecurityKeys.ACL_FILE, warning));
             if (parsed.rules().filter(all -> all.size() == 0).isPresent()) {
-                warning(SecurityKeys.ACL_FILE, "has no rule, so everything is denied; add rules, or unset the key");
+                warning(
+                        SecurityKeys.ACL_FILE,
+                        "has no rule, so everything is denied; add rules, or set the key to \"\"");
             }
             warnOfUnknownRoles(parsed.unlistedRoles(), tokens, settings);
             return parsed.rules();
