@@ -76,7 +76,7 @@ final class Channels {
         this.onBroken = onBroken;
         backpressure = new BackpressureMonitor(vertx);
         budget = new QueueBudget(bus.memory());
-        undelivered = new UndeliveredMessages(bus, meters, settings);
+        undelivered = new UndeliveredMessages(bus, meters, settings, budget);
         settlements = new Settlements(bus);
         applyLimits();
     }
@@ -155,8 +155,10 @@ final class Channels {
             return;
         }
         List<Outbox.Entry> claimed = undelivered.claim(routes);
-        claimed.forEach(entry -> channel.offer(entry, Settings.BackpressurePolicy.DROP_OLDEST, 0, null));
         if (!claimed.isEmpty()) {
+            // The limit of the queue has to include the room that the claimed messages have released.
+            channel.balance();
+            claimed.forEach(entry -> channel.offer(entry, Settings.BackpressurePolicy.DROP_OLDEST, 0, null));
             LOG.info("delivering queued messages to restarted peer peer={} messages={}", routes.id(), claimed.size());
             channel.pump();
         }

@@ -25,17 +25,19 @@ final class UndeliveredMessages {
     private final Bus bus;
     private final Meters meters;
     private final Supplier<Settings> settings;
+    private final QueueBudget budget;
     private final HintedHandoff handoff = new HintedHandoff();
 
-    UndeliveredMessages(Bus bus, Meters meters, Supplier<Settings> settings) {
+    UndeliveredMessages(Bus bus, Meters meters, Supplier<Settings> settings, QueueBudget budget) {
         this.bus = bus;
         this.meters = meters;
         this.settings = settings;
+        this.budget = budget;
     }
 
     /** Removes and returns the messages kept for a member that has not claimed them. */
     List<Outbox.Entry> takeBack(NodeId id) {
-        return handoff.takeBack(id);
+        return released(handoff.takeBack(id));
     }
 
     /** Keeps messages for the next instance of a node. They get new sequence numbers there. */
@@ -50,13 +52,14 @@ final class UndeliveredMessages {
         if (!kept.isEmpty()) {
             long keepNs = settings.get().history().lingerMs() * 1_000_000L;
             handoff.keep(successor, kept, System.nanoTime() + keepNs);
+            budget.charge(bytes(kept), kept.size());
             LOG.info("messages kept for restarted peer peer={} name={} messages={}", successor, name, kept.size());
         }
     }
 
     /** Removes and returns the kept messages that match the interest of an instance. */
     List<Outbox.Entry> claim(PeerRoutes routes) {
-        return handoff.isEmpty() ? List.of() : handoff.claim(routes.id(), routes.filters());
+        return handoff.isEmpty() ? List.of() : released(handoff.claim(routes.id(), routes.filters()));
     }
 
     /** Drops messages and counts them. Logs them too if the member has a name. */
@@ -77,13 +80,22 @@ final class UndeliveredMessages {
     /** Drops the kept messages that were not claimed in time. */
     void reap(long nowNs) {
         if (!handoff.isEmpty()) {
-            drop(handoff.takeExpired(nowNs), "restarted");
+            drop(released(handoff.takeExpired(nowNs)), "restarted");
         }
     }
 
     /** The number of kept messages. */
     int size() {
         return handoff.size();
+    }
+
+    private List<Outbox.Entry> released(List<Outbox.Entry> entries) {
+        budget.charge(-bytes(entries), -entries.size());
+        return entries;
+    }
+
+    private static long bytes(List<Outbox.Entry> entries) {
+        return entries.stream().mapToLong(Outbox.Entry::bytes).sum();
     }
 
     private void redeliver(Outbox.Entry entry) {

@@ -17,6 +17,7 @@ import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Forward;
 import io.nexusd.bus.Routing.Forwarding;
 import io.nexusd.bus.Routing.Receiver;
+import io.nexusd.core.memory.Holder;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.Envelope;
@@ -154,6 +155,26 @@ class ChannelsTest {
     }
 
     @Test
+    void shouldChargeTheMessagesThatItKeepsForARestartedPeer(Vertx vertx, VertxTestContext context) {
+        vertx.runOnContext(v -> context.verify(() -> {
+            Bus bus = new Bus(vertx);
+            Run run = new Run(vertx, bus, new Random(1));
+            run.channels.memberUp(A);
+            run.forward(List.of(A), Envelope.NEVER);
+            long queued = bus.memory().held(Holder.LINKS);
+
+            run.channels.memberDown(A, Optional.of(B));
+            assertThat(bus.memory().held(Holder.LINKS)).isPositive().isEqualTo(queued);
+
+            run.channels.memberUp(B);
+            run.channels.routed(new Interests.PeerRoutes(B, List.of("#")));
+            assertThat(run.channels.waitingFor(B)).isOne();
+            assertThat(bus.memory().held(Holder.LINKS)).isEqualTo(queued);
+            context.completeNow();
+        }));
+    }
+
+    @Test
     void shouldLoseALinkThatBreaksWhileAllAreNotified(Vertx vertx, VertxTestContext context) {
         vertx.runOnContext(v -> context.verify(() -> {
             Run run = new Run(vertx, new Bus(vertx), new Random(1));
@@ -232,6 +253,7 @@ class ChannelsTest {
             ids.forEach(id -> channels.memberDown(id, Optional.empty()));
             channels.reap(Long.MAX_VALUE / 2);
             assertThat(channels.waiting()).as(name).isZero();
+            assertThat(channels.bytes()).as(name).isZero();
         }
 
         private void step() {
