@@ -468,9 +468,9 @@ public final class JobNode {
         return submitter.isEmpty()
                 && replication.whereabouts().isHandedOver()
                 && !replication.awaitsSpareCopies()
-                && !holders.hasIdsToHandOver()
                 && !grants.awaitsAnswers()
-                && !(peers.isRetiring() && format1.isMigrating());
+                && !(peers.isRetiring() && format1.isMigrating())
+                && !holders.hasIdsToHandOver();
     }
 
     /** Whether this node has nothing with a deadline, because a higher rank keeps its jobs. */

@@ -25,8 +25,10 @@ import io.nexusd.proto.jobs.KeyState;
 import io.nexusd.proto.jobs.StoredKeyHolder;
 import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Note;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -84,6 +86,9 @@ public final class KeyHolders {
 
     /** The kept claims whose ordered jobs go on here until their successor is ready. */
     private final Set<KeyClaim> serving = new HashSet<>();
+
+    /** The names at which {@link #hasIdsToHandOver} continues, since a drain asks in each turn. */
+    private final Deque<String> unchecked = new ArrayDeque<>();
 
     private boolean isAnnouncementDue;
     private boolean wasDraining;
@@ -272,11 +277,28 @@ public final class KeyHolders {
 
     /** Whether a draining node has ids that no other node is known to have. */
     public boolean hasIdsToHandOver() {
-        return claims.values().stream()
-                .anyMatch(claim -> hasIds(claim)
-                        && (isOwn(claim)
-                                ? !disk.isOn() || peers.isRetiring()
-                                : claim.node != null && peers.isReachable(claim.node)));
+        if (skipToUnpassedIds()) {
+            return true;
+        }
+        // A claim that an earlier call has skipped may have got ids since.
+        unchecked.addAll(claims.keySet());
+        return skipToUnpassedIds();
+    }
+
+    /** Returns whether one of the unchecked claims has ids to hand over. That claim is the first for the next call. */
+    private boolean skipToUnpassedIds() {
+        while (!unchecked.isEmpty()) {
+            KeyClaim claim = claims.get(unchecked.getFirst());
+            if (claim != null && mustPassIds(claim) && hasIds(claim)) {
+                return true;
+            }
+            unchecked.removeFirst();
+        }
+        return false;
+    }
+
+    private boolean mustPassIds(KeyClaim claim) {
+        return isOwn(claim) ? !disk.isOn() || peers.isRetiring() : claim.node != null && peers.isReachable(claim.node);
     }
 
     /** A member has come or gone, or notes to or from it may have been lost. */

@@ -303,6 +303,23 @@ class KeyHoldersTest extends JobFixture {
     }
 
     @Test
+    void shouldVisitFewClaimsWhileADrainWaitsForIds() {
+        IntStream.range(0, 1000).forEach(group -> holders.claim("g" + group));
+        holders.learn(heldBy("peer", 1).setGroup("g999").build());
+        hasUnconfirmed = true;
+        assertThat(holders.hasIdsToHandOver()).isTrue();
+
+        assertThat(new Visits(holders).during(holders::hasIdsToHandOver))
+                .allSatisfy((field, count) -> assertThat(count).as(field).isLessThan(10));
+
+        holders.learn(heldBy("dead", 2).setGroup("g999").build());
+        holders.learn(heldBy("peer", 1).setGroup("g0").build());
+        assertThat(holders.hasIdsToHandOver()).as("a claim that was passed before").isTrue();
+        hasUnconfirmed = false;
+        assertThat(holders.hasIdsToHandOver()).isFalse();
+    }
+
+    @Test
     void shouldAskOnlyTheSidecarThatHeldTheKeys() {
         NodeId former = TestPeers.add(peers, "former", Rank.SIDECAR);
         NodeId other = TestPeers.add(peers, "other", Rank.SIDECAR);
