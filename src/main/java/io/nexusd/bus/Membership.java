@@ -24,6 +24,12 @@ public final class Membership {
             to = {CORE_ROUTING, FRONTEND_ADMIN, MESH_DIALER, MESH_LINK})
     public static final Address<PeerUp> PEER_UP = new Address<>("membership.peer-up");
 
+    /** A member has another name or endpoint than before. In order with PEER_UP and PEER_DOWN. */
+    @Flow(
+            from = MESH_GOSSIP,
+            to = {CORE_ROUTING, FRONTEND_ADMIN})
+    public static final Address<NodeIdentity> PEER_CHANGED = new Address<>("membership.peer-changed");
+
     /**
      * A member was removed. Routing forgets its interest, dialer closes its queue, link ends the links of a dead one.
      * Follows each PEER_UP exactly once, unless the process stops first.

@@ -128,6 +128,7 @@ public final class NoteExchange {
             protocols.forEach(protocol -> protocol.onUp(up.peer()));
             wake();
         });
+        bus.on(Membership.PEER_CHANGED, peers::onChanged);
         bus.on(Membership.PEER_DOWN, down -> {
             protocols.forEach(protocol -> protocol.onDown(down));
             peers.onDown(down.id());

@@ -34,7 +34,7 @@ public final class NotePeers {
     private static final int MAX_REMEMBERED = 8192;
 
     private static final class Peer {
-        private final NodeIdentity identity;
+        private NodeIdentity identity;
         private final long joinedNs;
         /** Whether it has ever been no neighbour. From then on, it is reachable without a link or a greeting. */
         private boolean isOnDemand;
@@ -156,6 +156,15 @@ public final class NotePeers {
         peers.put(peer.id(), added);
         placement.onUp(peer.id());
         added.wasLinked = isLinked(peer.id());
+    }
+
+    /** A restarted node is recognized by its name, so the latest one counts. */
+    void onChanged(NodeIdentity changed) {
+        find(changed.id()).ifPresent(peer -> {
+            changes++;
+            peer.identity = changed;
+            names.put(changed.id(), changed.name());
+        });
     }
 
     /** Sets the neighbours. Returns the members with which this node has to {@link #start} again, because they relay for it from now on. */

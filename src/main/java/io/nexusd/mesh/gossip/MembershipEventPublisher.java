@@ -132,7 +132,8 @@ final class MembershipEventPublisher {
                 conflict.other().id());
     }
 
-    private static void onIdentityChanged(IdentityChanged changed) {
+    private void onIdentityChanged(IdentityChanged changed) {
+        bus.publish(Membership.PEER_CHANGED, changed.after());
         LOG.info(
                 "peer changed peer={} name={} endpoint={} old_name={} old_endpoint={}",
                 changed.after().id(),

@@ -34,6 +34,13 @@ final class LostMembers {
         lost.values().removeIf(one -> one.node().id().equals(member.id()) || isRestart(member, one.node()));
     }
 
+    void onChanged(NodeIdentity changed) {
+        Member member = members.get(changed.id());
+        if (member != null) {
+            onUp(changed, member.joinedAtMs());
+        }
+    }
+
     /** A restarted node has another id. Its name is not enough, because the nodes of a host share the default name. */
     private static boolean isRestart(NodeIdentity member, NodeIdentity dead) {
         return !member.name().isEmpty() && member.name().equals(dead.name()) && member.isSidecar() == dead.isSidecar();

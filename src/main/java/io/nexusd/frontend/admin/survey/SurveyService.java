@@ -47,6 +47,7 @@ public final class SurveyService {
     /** Answers the queries on the calling event loop. */
     public void listen() {
         bus.on(Membership.PEER_UP, up -> lost.onUp(up.peer(), MonotonicClock.nowMs()));
+        bus.on(Membership.PEER_CHANGED, lost::onChanged);
         bus.on(Membership.PEER_DOWN, down -> lost.onDown(down, MonotonicClock.nowMs()));
         bus.answer(Surveys.TAKE, this::take);
         bus.answer(Surveys.DISMISS, request -> {
