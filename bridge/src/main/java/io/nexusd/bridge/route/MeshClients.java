@@ -3,12 +3,10 @@ package io.nexusd.bridge.route;
 import io.nexusd.bridge.model.BridgeSettings.Daemon;
 import io.nexusd.client.ClientBuilder;
 import io.nexusd.client.NexusdClient;
-import io.nexusd.client.NexusdException;
 import io.nexusd.client.WhenFull;
 import io.nexusd.model.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /** Connects routes to the mesh. Each route has a client of its own, so that none waits for another. */
@@ -50,11 +48,5 @@ final class MeshClients {
             builder.tokenFile(Path.of(daemon.tokenFile()));
         }
         return builder.connect();
-    }
-
-    /** Whether a call that has failed may succeed later, with a renewed token or other access rules. */
-    static boolean isDenied(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof NexusdException refusal && refusal.isDenied();
     }
 }

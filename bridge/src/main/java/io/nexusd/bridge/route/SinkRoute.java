@@ -25,7 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class SinkRoute implements Route {
     private static final Logger LOG = LoggerFactory.getLogger(SinkRoute.class);
-    private static final DurableNames NO_NAMES = new DurableNames(List.of(), List.of());
 
     private final RouteSettings settings;
     private final String name;
@@ -72,11 +71,10 @@ public final class SinkRoute implements Route {
         String prefix = "bridge/" + name + "/";
         client.listDurablesAsync(prefix)
                 .whenComplete((existing, failure) -> thread.execute(() -> {
-                    if (failure != null && MeshClients.isDenied(failure)) {
+                    if (failure != null) {
                         onRefused(failure, this::findSubscription);
                     } else {
-                        // A daemon of release 0.6 cannot list them.
-                        subscribe(options().durable(chooseName(prefix, failure == null ? existing : NO_NAMES)));
+                        subscribe(options().durable(chooseName(prefix, existing)));
                     }
                 }));
     }

@@ -14,6 +14,7 @@ import io.nexusd.bridge.engine.Table;
 import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import io.nexusd.bridge.route.RouteStatus.Phase;
+import io.nexusd.proto.sidecar.ListDurablesResponse;
 import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.proto.sidecar.SubscriptionInfo;
 import io.nexusd.transport.grpc.GrpcFrames;
@@ -45,6 +46,8 @@ class RouteSubscriptionsTest {
     private final AtomicInteger subscriptions = new AtomicInteger();
     private final AtomicInteger sinks = new AtomicInteger();
     private final AtomicInteger refusals = new AtomicInteger();
+    private final AtomicInteger lists = new AtomicInteger();
+    private volatile GrpcStatus listStatus = GrpcStatus.OK;
     private volatile boolean refuses;
     private volatile boolean hasEngine = true;
     private volatile HttpServerResponse subscriber;
@@ -135,6 +138,17 @@ class RouteSubscriptionsTest {
         until(() -> subscriptions.get() > before && route.status().phase() == Phase.RUNNING);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"INTERNAL", "RESOURCE_EXHAUSTED", "PERMISSION_DENIED"})
+    void shouldNotBeginASubscriptionWhileTheExistingOnesAreUnknown(GrpcStatus status) throws IOException {
+        listStatus = status;
+        start("sink");
+        until(() -> lists.get() > 1 || subscriptions.get() > 0);
+        assertThat(subscriptions).hasValue(0);
+        listStatus = GrpcStatus.OK;
+        until(() -> route.status().phase() == Phase.RUNNING);
+    }
+
     private void start(String direction) throws IOException {
         int port = vertx.createHttpServer()
                 .requestHandler(this::serve)
@@ -160,6 +174,13 @@ class RouteSubscriptionsTest {
         HttpServerResponse out = call.response().putHeader("content-type", "application/grpc");
         if (call.path().endsWith("/AcknowledgeStream")) {
             call.endHandler(_ -> end(out, GrpcStatus.OK, ""));
+        } else if (call.path().endsWith("/ListDurables")) {
+            GrpcStatus status = listStatus;
+            if (status == GrpcStatus.OK) {
+                out.write(GrpcFrames.frame(ListDurablesResponse.getDefaultInstance()));
+            }
+            end(out, status, "as scripted");
+            lists.incrementAndGet();
         } else if (!call.path().endsWith("/Subscribe")) {
             end(out, GrpcStatus.UNIMPLEMENTED, "not scripted");
         } else if (refuses) {
