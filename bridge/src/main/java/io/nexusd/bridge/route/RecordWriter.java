@@ -8,6 +8,7 @@ import io.nexusd.bridge.engine.Sink;
 import io.nexusd.bridge.mapping.Decision;
 import io.nexusd.bridge.mapping.MeshMessage;
 import io.nexusd.bridge.mapping.SinkMapper;
+import io.nexusd.bridge.mapping.Skipped;
 import io.nexusd.bridge.model.BridgeSettings.Direction;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import io.nexusd.model.Backoff;
@@ -27,11 +28,28 @@ import java.util.concurrent.CompletionStage;
  * arrival: after a failure of the connection all of them are written again. Everything runs on the thread of the route.
  */
 final class RecordWriter {
+    /** What others have written while messages waited for the engine. It matters where a record replaces the one before. */
+    interface OtherWrites {
+        OtherWrites IRRELEVANT = new OtherWrites() {};
+
+        default boolean areKnown() {
+            return true;
+        }
+
+        /** Whether the engine has a newer record in the place of this message. */
+        default boolean replace(MeshMessage message) {
+            return false;
+        }
+    }
+
+    private static final long OTHER_WRITES_CHECK_MS = 50;
+
     private final RouteThread thread;
     private final RouteSettings settings;
     private final SinkMapper mapper;
     private final Engine engine;
     private final Optional<DeadLetters<MeshMessage>> deadLetters;
+    private final OtherWrites otherWrites;
     private final Window window;
     private final Ledger ledger;
     private final RouteHealth health;
@@ -61,6 +79,7 @@ final class RecordWriter {
             SinkMapper mapper,
             Engine engine,
             Optional<DeadLetters<MeshMessage>> deadLetters,
+            OtherWrites otherWrites,
             Window window,
             Ledger ledger,
             RouteHealth health) {
@@ -69,6 +88,7 @@ final class RecordWriter {
         this.mapper = mapper;
         this.engine = engine;
         this.deadLetters = deadLetters;
+        this.otherWrites = otherWrites;
         this.window = window;
         this.ledger = ledger;
         this.health = health;
@@ -80,6 +100,14 @@ final class RecordWriter {
 
     /** Connects to the engine, and writes all unconfirmed messages. */
     void open() {
+        if (closed.isDone()) {
+            return;
+        }
+        if (!inFlight.isEmpty() && !otherWrites.areKnown()) {
+            thread.schedule(OTHER_WRITES_CHECK_MS, this::openUnlessOpen);
+            return;
+        }
+        skipReplaced();
         if (closed.isDone()) {
             return;
         }
@@ -97,6 +125,19 @@ final class RecordWriter {
             }
             writeAll();
         }
+    }
+
+    private void skipReplaced() {
+        for (PendingMessage pending : List.copyOf(inFlight.values())) {
+            if (!pending.isDeadLetter && otherWrites.replace(pending.message)) {
+                ledger.skipped(Skipped.KNOWN);
+                release(pending);
+                if (pending == blockedBy) {
+                    blockedBy = null;
+                }
+            }
+        }
+        closeIfIdle();
     }
 
     /** Takes a message, unless the writer is finishing. */
@@ -294,11 +335,7 @@ final class RecordWriter {
     private void finish(PendingMessage pending) {
         backoff.reset();
         boolean wasBeforeBlock = blockedBy != null && first() == pending;
-        inFlight.remove(pending.message.id());
-        ledger.inFlight(inFlight.size());
-        done.add(pending.message.id());
-        acknowledgements.add(pending.acknowledgement);
-        window.release(pending.message.payload().length);
+        release(pending);
         if (pending == blockedBy) {
             blockedBy = null;
             writeAll();
@@ -309,6 +346,14 @@ final class RecordWriter {
             health.running();
         }
         closeIfIdle();
+    }
+
+    private void release(PendingMessage pending) {
+        inFlight.remove(pending.message.id());
+        ledger.inFlight(inFlight.size());
+        done.add(pending.message.id());
+        acknowledgements.add(pending.acknowledgement);
+        window.release(pending.message.payload().length);
     }
 
     private PendingMessage first() {

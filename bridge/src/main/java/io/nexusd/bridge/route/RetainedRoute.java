@@ -18,6 +18,7 @@ import io.nexusd.model.Backoff;
 import io.nexusd.model.PresentValues;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -29,6 +30,8 @@ public final class RetainedRoute implements Route, TableReader.Listener {
     private static final long INTERRUPTED_MS = 200;
     /** The same after messages were dropped, which tend to be followed by others. */
     private static final long OVERLOADED_MS = 10_000;
+    /** How long a key may lack its newest record. Another bridge with the same route that lags behind mends it by itself. */
+    private static final long OVERWRITTEN_MS = 2000;
 
     private final RouteSettings settings;
     private final RouteThread thread;
@@ -60,6 +63,7 @@ public final class RetainedRoute implements Route, TableReader.Listener {
                 SinkMapper.of(bridge, settings),
                 engine,
                 MeshDeadLetters.of(client, name, settings),
+                new TableWrites(),
                 window,
                 ledger,
                 writing);
@@ -75,6 +79,28 @@ public final class RetainedRoute implements Route, TableReader.Listener {
                 this);
         thread.execute(writer::open);
         thread.execute(reader::start);
+        thread.execute(() -> checkOverwritten(Optional.empty()));
+    }
+
+    private final class TableWrites implements RecordWriter.OtherWrites {
+        @Override
+        public boolean areKnown() {
+            return reader.isFollowing();
+        }
+
+        @Override
+        public boolean replace(MeshMessage message) {
+            return versions.isReplaced(message.topic(), message.timestampMs());
+        }
+    }
+
+    /** A write that is in transit cannot be taken back, and may be stored after a newer one. */
+    private void checkOverwritten(Optional<Map.Entry<String, Long>> before) {
+        Optional<Map.Entry<String, Long>> now = reader.isFollowing() ? versions.firstOverwritten() : Optional.empty();
+        if (now.isPresent() && now.equals(before)) {
+            compareAfter(0);
+        }
+        thread.schedule(OVERWRITTEN_MS, () -> checkOverwritten(now));
     }
 
     @Override

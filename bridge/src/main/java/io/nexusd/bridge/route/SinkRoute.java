@@ -55,6 +55,7 @@ public final class SinkRoute implements Route {
                 SinkMapper.of(bridge, settings),
                 engine,
                 MeshDeadLetters.of(client, name, settings),
+                RecordWriter.OtherWrites.IRRELEVANT,
                 window,
                 ledger,
                 writing);

@@ -3,6 +3,7 @@ package io.nexusd.bridge.route;
 import io.nexusd.client.RetainedVersion;
 import io.nexusd.model.BoundedMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The newest version on each topic that is in a table, or on its way there. Of a topic that is forgotten because there are too many, the
@@ -11,11 +12,15 @@ import java.util.Map;
 final class StoredVersions {
     private static final int MAX_TOPICS = 200_000;
 
-    private record Stored(long timestampMs, int idHash) {}
+    /** A version; {@code isRead} unless it is only known to be on its way to the table. */
+    private record Stored(long timestampMs, int idHash, boolean isRead) {}
 
     private Map<String, Stored> current = BoundedMap.leastRecentlyUsed(MAX_TOPICS);
     /** The versions since the table is read again, or the current ones. */
     private Map<String, Stored> next = current;
+
+    /** The topics whose last record is older than an earlier one, with the time of that. */
+    private final Map<String, Long> overwritten = new BoundedMap<>(MAX_TOPICS);
 
     /** Begins to read the table again, which may have lost records. */
     void restart() {
@@ -25,11 +30,45 @@ final class StoredVersions {
     /** Notes that the table is read completely. */
     void complete() {
         current = next;
+        // The comparison that follows writes them again.
+        overwritten.clear();
     }
 
-    /** Adds a version; returns whether it is newer than the one before. */
+    /** Adds a version that is to be written; returns whether it is newer than the one before. */
     boolean add(String topic, RetainedVersion version) {
-        Stored added = new Stored(version.timestampMs(), version.id().hashCode());
+        return add(topic, new Stored(version.timestampMs(), version.id().hashCode(), false));
+    }
+
+    /** Adds the version of the next record of the table; returns whether it is newer than the one before. */
+    boolean read(String topic, RetainedVersion version) {
+        Stored read = new Stored(version.timestampMs(), version.id().hashCode(), true);
+        Stored known = next.get(topic);
+        if (isReplaced(known, read.timestampMs())) {
+            // An engine keeps the last record of a key, whatever its time.
+            overwritten.putIfAbsent(topic, known.timestampMs());
+            current.put(topic, read);
+            next.put(topic, read);
+            return false;
+        }
+        overwritten.computeIfPresent(topic, (_, lostMs) -> lostMs > read.timestampMs() ? lostMs : null);
+        return add(topic, read);
+    }
+
+    /** Whether the table has a record of a topic with a later time. */
+    boolean isReplaced(String topic, long timestampMs) {
+        return isReplaced(current.get(topic), timestampMs);
+    }
+
+    private static boolean isReplaced(Stored known, long timestampMs) {
+        return known != null && known.isRead() && known.timestampMs() > timestampMs;
+    }
+
+    /** The topic that has lacked its newest record the longest, with the time of that record. */
+    Optional<Map.Entry<String, Long>> firstOverwritten() {
+        return overwritten.entrySet().stream().findFirst().map(Map.Entry::copyOf);
+    }
+
+    private boolean add(String topic, Stored added) {
         boolean isNewer = add(current, topic, added);
         if (next != current) {
             add(next, topic, added);
@@ -49,7 +88,7 @@ final class StoredVersions {
         boolean isNewer = known == null
                 || added.timestampMs() > known.timestampMs()
                 || (added.timestampMs() == known.timestampMs() && added.idHash() != known.idHash());
-        if (isNewer) {
+        if (isNewer || (added.isRead() && added.timestampMs() == known.timestampMs())) {
             versions.put(topic, added);
         }
         return isNewer;

@@ -115,6 +115,11 @@ final class TableReader {
         return connections.count() == connection;
     }
 
+    /** Whether the table has been read, and its changes are followed. */
+    boolean isFollowing() {
+        return table != null && !loading;
+    }
+
     private void noteConnection() {
         if (connection < 0) {
             connection = connections.count();
@@ -172,7 +177,7 @@ final class TableReader {
             if (decision instanceof Decision.Forward<RetainedMessage> forward) {
                 RetainedMessage stored = forward.value();
                 // The mesh knows what this route has written itself.
-                if (versions.add(stored.message().topic(), stored.version()) || loading) {
+                if (versions.read(stored.message().topic(), stored.version()) || loading) {
                     batch.add(stored);
                 }
             } else if (decision instanceof Decision.Skip<RetainedMessage> skip) {

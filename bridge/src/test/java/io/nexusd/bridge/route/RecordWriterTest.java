@@ -42,7 +42,15 @@ class RecordWriterTest {
                     return CompletableFuture.completedFuture(null);
                 });
         return new RecordWriter(
-                thread, settings, new SinkMapper(BRIDGE, settings), engine, letters, window, ledger, health);
+                thread,
+                settings,
+                new SinkMapper(BRIDGE, settings),
+                engine,
+                letters,
+                RecordWriter.OtherWrites.IRRELEVANT,
+                window,
+                ledger,
+                health);
     }
 
     private void deliver(RecordWriter writer, MeshMessage message) {
