@@ -38,6 +38,7 @@ public final class CertsCommand {
     private static final int MAX_DAYS = 36_500;
 
     private static final String DEFAULT_DIRECTORY = "certs";
+    private static final String DEFAULT_CLUSTER = "default";
 
     @Option(
             names = {"-h", "--help"},
@@ -92,8 +93,8 @@ public final class CertsCommand {
         @Option(
                 names = "--cluster",
                 paramLabel = "ID",
-                defaultValue = "default",
-                description = "The cluster.id of the nodes. Default: ${DEFAULT-VALUE}.")
+                description = "The cluster.id of the nodes. Default: that of the CA that --force replaces, otherwise "
+                        + DEFAULT_CLUSTER + ".")
         private String cluster;
 
         @Option(
@@ -152,8 +153,9 @@ public final class CertsCommand {
             sortOptions = false,
             usageHelpAutoWidth = true)
     int init(@Mixin CaOptions options) throws IOException {
-        CertificateAuthority ca = CertificateAuthority.create(options.cluster, validity(options.days));
         CertificateFiles files = new CertificateFiles(options.directory);
+        String cluster = options.cluster == null ? formerCluster(files) : options.cluster;
+        CertificateAuthority ca = CertificateAuthority.create(cluster, validity(options.days));
         files.write(CertificateFiles.CA, new PemPair(ca.certificatePem(), ca.keyPem()), options.replaces);
         printFiles(files, CertificateFiles.CA, "CA of cluster " + ca.cluster());
         out.println("tls:");
@@ -273,6 +275,17 @@ public final class CertsCommand {
                     + " days; replace the CA before then (docs/operating/security.md)");
         }
         return ca;
+    }
+
+    /** The names in all certificates contain the cluster, and configurations and access rules contain these names. */
+    private static String formerCluster(CertificateFiles files) {
+        try {
+            return SubjectNames.cluster(
+                            certificates(files.certificate(CertificateFiles.CA)).get(0))
+                    .orElse(DEFAULT_CLUSTER);
+        } catch (IOException missingOrDamaged) {
+            return DEFAULT_CLUSTER;
+        }
     }
 
     private static CertificateAuthority readCa(Path directory) throws IOException {

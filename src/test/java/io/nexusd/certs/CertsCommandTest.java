@@ -65,6 +65,14 @@ class CertsCommandTest {
     }
 
     @Test
+    void shouldKeepTheClusterOfACaThatIsReplaced() {
+        succeeds("init", directory.toString(), "--cluster", "blue");
+        assertThat(succeeds("init", directory.toString(), "--force")).contains("CA of cluster blue");
+        assertThat(succeeds("init", directory.toString(), "--force", "--cluster", "green"))
+                .contains("CA of cluster green");
+    }
+
+    @Test
     void shouldReplaceFilesOnlyWithForce() throws IOException {
         createNode("n1", "--host", "10.0.0.7");
         String ca = read("ca.crt");
