@@ -21,6 +21,10 @@ final class OtelEnvironment {
     static final String DEFAULT_ENDPOINT = "http://127.0.0.1:4318/v1/traces";
 
     private static final String EXPORTER = "OTEL_EXPORTER_OTLP_";
+    /** Strict, because {@link #withoutUser} must find the end of a password, and a parser's error would quote it. */
+    private static final String URL = "(?!.*%(?!\\p{XDigit}{2}))https?://([\\w.~%!$&'()*+,;=:-]*@)?"
+            + "([\\w.-]+|\\[[\\w:.%]+])(:\\d+)?([/?][\\w.~%!$&'()*+,;=:/?-]*)?";
+
     private static final Pattern HEADER_NAME = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+");
 
     /** The variables that have not been asked for. */
@@ -44,7 +48,7 @@ final class OtelEnvironment {
             return configured;
         }
         boolean isBase = name("ENDPOINT").equals(EXPORTER + "ENDPOINT");
-        return option("ENDPOINT", "https?://[\\w.~%!$&'()*+,;=:@/?\\[\\]-]+", "a URL with http or https")
+        return option("ENDPOINT", URL, "a URL with http or https; encode a password, as %2F for '/'")
                 .map(url -> isBase ? url.replaceFirst("/?$", "/v1/traces") : url)
                 .orElse(configured);
     }

@@ -7,6 +7,7 @@ import io.nexusd.config.keys.Keys;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +52,23 @@ class OtelEnvironmentTest {
             assertThat(environment.warnings()).isEmpty();
         } finally {
             collector.stop(0);
+        }
+    }
+
+    @Test
+    void shouldNotUseAnEndpointWhosePasswordTheLogWouldShow() {
+        for (String password : List.of("se/cret", "se?cret", "se%cret", "se[cret", "12/cret")) {
+            OtelEnvironment environment = new OtelEnvironment(
+                    Map.of("OTEL_EXPORTER_OTLP_ENDPOINT", "https://user:" + password + "@collector.example"));
+
+            assertThat(environment.endpoint(OtelEnvironment.DEFAULT_ENDPOINT))
+                    .isEqualTo(OtelEnvironment.DEFAULT_ENDPOINT);
+            assertThat(environment.warnings().toString()).contains("%2F").doesNotContain("cret");
+        }
+        for (String url : List.of("https://user:se%2Fcret=@[::1]:4318/a?b=c", "http://otel_collector:4318")) {
+            OtelEnvironment environment = new OtelEnvironment(Map.of("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", url));
+
+            assertThat(environment.endpoint(OtelEnvironment.DEFAULT_ENDPOINT)).isEqualTo(url);
         }
     }
 
