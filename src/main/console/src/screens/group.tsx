@@ -35,16 +35,16 @@ export function GroupPage({ group, all }: { group: string; all: JobGroups }) {
     <>
       <h1 class="breakable">Group {group}</h1>
       {all.silent_nodes.length > 0 && <Failure>No answer from {names(all.silent_nodes, 10)}: the jobs there are not counted.</Failure>}
-      {figures === undefined ? <Empty>There is no such group.</Empty> : <Group figures={figures} others={all.groups.map(keyOf).filter((key) => key !== group)} />}
+      {figures === undefined ? <Empty>There is no such group.</Empty> : <Group figures={figures} silentNodes={all.silent_nodes} others={all.groups.map(keyOf).filter((key) => key !== group)} />}
     </>
   );
 }
 
-function Group({ figures, others }: { figures: JobGroup; others: string[] }) {
+function Group({ figures, silentNodes, others }: { figures: JobGroup; silentNodes: string[]; others: string[] }) {
   const group = keyOf(figures);
   const { actions, elements } = useActions(group);
   const history = useRef<GroupSample[]>([]);
-  const samples = useMemo(() => (history.current = [...history.current.slice(1 - MAX_SAMPLES), { atMs: Date.now(), group: figures }]), [figures]);
+  const samples = useMemo(() => (history.current = [...history.current.slice(1 - MAX_SAMPLES), { atMs: Date.now(), group: figures, silentNodes }]), [figures]);
   const firstState = useRef<JobState>(figures.failed > 0 ? "failed" : "waiting");
   const parameters = route.value.parameters;
   const state = [...STATES, "any" as const].find((one) => one === parameters.get("state")) ?? firstState.current;

@@ -5,16 +5,22 @@ import { duration, names, plural } from "../format";
 export interface GroupSample {
   atMs: number;
   group: JobGroup;
+  /** The nodes whose part the figures lack. */
+  silentNodes: string[];
+}
+
+function haveSameNodes(one: GroupSample, other: GroupSample): boolean {
+  return one.silentNodes.length === other.silentNodes.length && one.silentNodes.every((name) => other.silentNodes.includes(name));
 }
 
 /** The forecast follows the last minute. */
 const TREND_MS = 60_000;
 
-/** The change of a sum each second. Null at first, and where the sum falls because a node has restarted or jobs were deleted. */
+/** The change of a sum each second. Null at first, where other nodes have answered, and where the sum falls because a node has restarted or jobs were deleted. */
 export function perSecond(samples: GroupSample[], sum: (group: JobGroup) => number): (number | null)[] {
   return samples.map((sample, i) => {
     const before = samples[i - 1];
-    const rate = before === undefined ? -1 : ((sum(sample.group) - sum(before.group)) * 1000) / (sample.atMs - before.atMs);
+    const rate = before === undefined || !haveSameNodes(before, sample) ? -1 : ((sum(sample.group) - sum(before.group)) * 1000) / (sample.atMs - before.atMs);
     return rate >= 0 ? rate : null;
   });
 }
@@ -22,7 +28,7 @@ export function perSecond(samples: GroupSample[], sum: (group: JobGroup) => numb
 /** When no job will be waiting any more. */
 export function forecast(samples: GroupSample[]): string {
   const last = samples.at(-1)!;
-  const first = samples.find((sample) => last.atMs - sample.atMs <= TREND_MS)!;
+  const first = samples.find((sample) => last.atMs - sample.atMs <= TREND_MS && haveSameNodes(sample, last))!;
   if (last.group.waiting === 0) {
     return "No job is waiting";
   }

@@ -3,7 +3,7 @@ import type { JobGroup, JobView } from "../../src/api/types";
 import { duration } from "../../src/format";
 import { forecast, mayRetry, outcomeOf, perSecond, selectionText, steadyRows } from "../../src/state/jobs";
 
-const samples = (...figures: Partial<JobGroup>[]) => figures.map((group, i) => ({ atMs: i * 10_000, group: { workers: 1, ...group } as JobGroup }));
+const samples = (...figures: Partial<JobGroup>[]) => figures.map((group, i) => ({ atMs: i * 10_000, silentNodes: [] as string[], group: { workers: 1, ...group } as JobGroup }));
 
 test("the forecast follows the net change of the backlog", () => {
   expect(forecast(samples({ waiting: 400 }, { waiting: 300 }))).toBe(`300 jobs waiting, empty in about ${duration(30_000)}`);
@@ -13,6 +13,13 @@ test("the forecast follows the net change of the backlog", () => {
 
 test("a counter that restarts gives no rate", () => {
   expect(perSecond(samples({ done: 0 }, { done: 50 }, { done: 5 }), (group) => group.done)).toEqual([null, 5, null]);
+});
+
+test("sums over different nodes are not compared", () => {
+  const taken = samples({ waiting: 900, done: 5000 }, { waiting: 300, done: 10 }, { waiting: 900, done: 5100 }, { waiting: 900, done: 5150 });
+  taken[1]!.silentNodes = ["b"];
+  expect(perSecond(taken, (group) => group.done)).toEqual([null, null, null, 5]);
+  expect(forecast(taken.slice(0, 2))).toBe("300 jobs waiting");
 });
 
 test("the rows of errors keep their places", () => {
