@@ -8,6 +8,7 @@ import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.Program;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
@@ -47,6 +48,7 @@ class ShopIT {
 
     @ParameterizedTest
     @MethodSource("shops")
+    @ReleaseRun
     void shouldBillOrdersAlsoAfterANodeWasKilled(Path examples, @TempDir Path clone) throws IOException {
         List.of(Needs.GO, Needs.PIP, Needs.NODE).forEach(Needs::require);
         // A copy, since other tests read the directories of the clients while this one builds in them.

@@ -18,6 +18,7 @@ import io.nexusd.config.LoadResult;
 import io.nexusd.security.AccessRules;
 import io.nexusd.security.Caller;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ReleaseRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +61,7 @@ class ComponentsTest {
 
     @ParameterizedTest
     @MethodSource("pairs")
+    @ReleaseRun
     void shouldCombine(List<String> pair) throws IOException {
         assertConsistent(builtIn(render(pair, pair.contains("renamed") ? "namePrefix: blue-" : "")));
     }

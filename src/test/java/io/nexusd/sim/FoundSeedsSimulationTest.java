@@ -3,13 +3,13 @@ package io.nexusd.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
-import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ReleaseRun;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Seeds of random runs that have failed. A change of the timing can take a seed away from its fault, so a scenario is the better test. */
 @Simulated
-@LongRun
+@ReleaseRun
 class FoundSeedsSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(

@@ -75,10 +75,12 @@ public enum Needs {
     KUBERNETES(
             "a Kubernetes cluster that is named to them, see docs/internals/deployment-tests.md",
             () -> !System.getProperty("nexusd.kube.context", "").isBlank()),
+    MUCH_TIME(
+            "much time: -Dnexusd.long, or its name in -Dtest or -Dit.test",
+            () -> Stream.of("nexusd.long", "test", "it.test").anyMatch(name -> System.getProperty(name) != null)),
     TIME(
             "time: -Dnexusd.long, or its name in -Dtest or -Dit.test",
-            () -> "required".equals(mode())
-                    || Stream.of("nexusd.long", "test", "it.test").anyMatch(name -> System.getProperty(name) != null));
+            () -> "required".equals(mode()) || MUCH_TIME.isMet());
 
     private static final Path LEFT_OUT = Path.of("target", "left-out");
 
@@ -117,8 +119,8 @@ public enum Needs {
         if (!"off".equals(mode) && isMet()) {
             return Optional.empty();
         }
-        // Debian 12 has no package of another JDK or of a cluster, so these requirements are never mandatory.
-        if ("required".equals(mode) && this != OTHER_JDK && this != KUBERNETES) {
+        // Debian 12 has no package of another JDK or of a cluster, and only a release has much time.
+        if ("required".equals(mode) && !List.of(OTHER_JDK, KUBERNETES, MUCH_TIME).contains(this)) {
             throw new IllegalStateException(
                     "this test needs " + description + ", and -Dnexusd.lab=required asks for it");
         }

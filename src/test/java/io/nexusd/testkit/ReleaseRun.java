@@ -1,0 +1,31 @@
+package io.nexusd.testkit;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * A scenario that is too slow even for {@code .ci/run}, and whose feature has shorter tests there. It runs with {@code -Dnexusd.long}, as in
+ * {@code .ci/release}, or when {@code -Dtest} or {@code -Dit.test} selects it, and is otherwise left out and listed.
+ */
+@Target({ElementType.TYPE, ElementType.METHOD})
+@Retention(RetentionPolicy.RUNTIME)
+@ExtendWith(ReleaseRun.Condition.class)
+public @interface ReleaseRun {
+    /** Skips the class or the method unless it is asked for. */
+    public final class Condition implements ExecutionCondition {
+        @Override
+        public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+            String method = context.getTestMethod().map(test -> "#" + test.getName()).orElse("");
+            return Needs.MUCH_TIME
+                    .unmet(context.getRequiredTestClass().getSimpleName() + method)
+                    .map(ConditionEvaluationResult::disabled)
+                    .orElseGet(() -> ConditionEvaluationResult.enabled("everything is asked for"));
+        }
+    }
+}
