@@ -31,7 +31,8 @@ class TiersTest {
 
         try (Program release = new Program(List.of("bash", script.toString(), "seeds", "run", "-Dkey=value"))) {
             assertThat(release.awaitExit()).isEqualTo(1);
-            assertThat(release.output()).contains("ran with -Dkey=value -Dnexusd.long", "run passed", "FAILED: seeds\n");
+            assertThat(release.output())
+                    .contains("ran with -Dkey=value -Dnexusd.long", "run passed", "FAILED: seeds\n");
         }
         try (Program release = new Program(List.of("bash", script.toString(), "run", "laod"))) {
             assertThat(release.awaitExit()).isEqualTo(2);

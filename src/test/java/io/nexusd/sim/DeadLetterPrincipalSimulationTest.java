@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** With access rules, even an anonymous publisher is a principal, which owns its deduplication ids. */
 @Simulated
 class DeadLetterPrincipalSimulationTest {
-    private static final String RULES = "rules: [{who: [anonymous], allow: [admin, publish, subscribe], topics: ['#']}]";
+    private static final String RULES =
+            "rules: [{who: [anonymous], allow: [admin, publish, subscribe], topics: ['#']}]";
 
     private static SubscribeRequest.Builder member(String group, String filter) {
         return GrpcClient.awaiting(filter).setGroup(group).setAckMode(AckMode.ACK_EXPLICIT);
@@ -35,7 +36,8 @@ class DeadLetterPrincipalSimulationTest {
         sim.applicationNetwork = "127.";
         sim.up();
         GrpcClient client = sim.node(1).client();
-        GrpcSubscription worker = client.subscribe(member("w", "t").setMaxDeliveries(1).setDeadLetterTopic("dead"));
+        GrpcSubscription worker =
+                client.subscribe(member("w", "t").setMaxDeliveries(1).setDeadLetterTopic("dead"));
         GrpcSubscription undertaker = client.subscribe(member("d", "dead"));
         GrpcSubscription observer = client.subscribe("dead");
         PublishRequest.Builder job = GrpcClient.message("t", "x").putHeaders(JobHeaders.DEDUP_ID, "id");

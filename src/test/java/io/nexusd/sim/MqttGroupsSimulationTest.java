@@ -96,7 +96,8 @@ class MqttGroupsSimulationTest {
         sim.run(ofSeconds(2));
         sim.node(0).client().publish(DOLLAR, "for nobody");
         sim.run(ofSeconds(2));
-        GrpcSubscription other = sim.node(2).client().subscribe(GrpcClient.awaiting("#").setGroup("g"));
+        GrpcSubscription other =
+                sim.node(2).client().subscribe(GrpcClient.awaiting("#").setGroup("g"));
         sim.run(ofSeconds(2));
 
         for (int node = 0; node < 3; node++) {

@@ -30,7 +30,8 @@ class RenameSimulationTest {
         sim.up(1).run(Duration.ofSeconds(2));
 
         assertThat(observer.view("/api/v1/health").encode()).contains("omega").doesNotContain("alpha");
-        DismissNodeRequest former = DismissNodeRequest.newBuilder().setName("alpha").build();
+        DismissNodeRequest former =
+                DismissNodeRequest.newBuilder().setName("alpha").build();
         assertThatThrownBy(() -> observer.client().admin("DismissNode", former, DismissNodeResponse.parser()))
                 .as("no publish waits for the former name")
                 .hasMessageContaining("NOT_FOUND");

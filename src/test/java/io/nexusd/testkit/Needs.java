@@ -120,7 +120,8 @@ public enum Needs {
             return Optional.empty();
         }
         // Debian 12 has no package of another JDK or of a cluster, and only a release has much time.
-        if ("required".equals(mode) && !List.of(OTHER_JDK, KUBERNETES, MUCH_TIME).contains(this)) {
+        if ("required".equals(mode)
+                && !List.of(OTHER_JDK, KUBERNETES, MUCH_TIME).contains(this)) {
             throw new IllegalStateException(
                     "this test needs " + description + ", and -Dnexusd.lab=required asks for it");
         }

@@ -21,7 +21,8 @@ public @interface ReleaseRun {
     public final class Condition implements ExecutionCondition {
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-            String method = context.getTestMethod().map(test -> "#" + test.getName()).orElse("");
+            String method =
+                    context.getTestMethod().map(test -> "#" + test.getName()).orElse("");
             return Needs.MUCH_TIME
                     .unmet(context.getRequiredTestClass().getSimpleName() + method)
                     .map(ConditionEvaluationResult::disabled)

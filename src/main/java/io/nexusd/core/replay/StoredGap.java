@@ -10,8 +10,6 @@ public record StoredGap(List<String> filters, long after, long through) {
     }
 
     public boolean includes(String topic, long number) {
-        return number > after
-                && number <= through
-                && filters.stream().anyMatch(filter -> Topic.matches(filter, topic));
+        return number > after && number <= through && filters.stream().anyMatch(filter -> Topic.matches(filter, topic));
     }
 }

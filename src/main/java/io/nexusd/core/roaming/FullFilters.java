@@ -166,8 +166,8 @@ final class FullFilters {
 
     private void index() {
         all = Stream.concat(own.values().stream(), ofOthers.values().stream().map(Stated::filter))
-                .collect(Collectors.groupingBy(
-                        FullSessions.Filter::getFilter, LinkedHashMap::new, Collectors.toList()));
+                .collect(
+                        Collectors.groupingBy(FullSessions.Filter::getFilter, LinkedHashMap::new, Collectors.toList()));
         wildcards = all.keySet().stream().filter(Topic::hasWildcard).toList();
         reasonsByTopic.clear();
     }

@@ -122,7 +122,8 @@ final class SessionInquiries {
             Set<String> all = new LinkedHashSet<>(reading.keys());
             Set<String> absent = new HashSet<>(reading.absent());
             keys.stream()
-                    // A session that is asked to leave gets its messages until it does. It may be waiting for this publish.
+                    // A session that is asked to leave gets its messages until it does. It may be waiting for this
+                    // publish.
                     .filter(key -> absent.contains(key) || moves.isPlaced(key))
                     .filter(isForPublishes ? moves::isAway : moves::isOnMember)
                     .forEach(all::add);

@@ -120,7 +120,8 @@ public final class Leases {
             return;
         }
         Lease earlier = failedAt.remove(id);
-        boolean isHidden = SharedFilter.isHiddenFromMqtt(job.group(), job.message().topic());
+        boolean isHidden =
+                SharedFilter.isHiddenFromMqtt(job.group(), job.message().topic());
         Worker failed = job.deliveries() == 0 || earlier == null ? null : earlier.worker();
         Worker worker =
                 isClaimed ? workers.find(claimant).orElse(null) : workers.choose(job.group(), failed, !isHidden);

@@ -124,7 +124,8 @@ public final class JobChanges {
         if (!parts.replication().mayReplace(first.place().segment())) {
             return true;
         }
-        // The mark of a cancellation belongs to the place, so a cancelled job ends here, and the later ones wait for that.
+        // The mark of a cancellation belongs to the place, so a cancelled job ends here, and the later ones wait for
+        // that.
         List<Job> due = store.keyQueues().sameKey(first).stream()
                 .takeWhile(job -> job.state() == State.BLOCKED
                         && !job.isCancelled()

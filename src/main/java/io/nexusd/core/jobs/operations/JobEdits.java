@@ -84,7 +84,8 @@ final class JobEdits {
                         group.interest(),
                         Packed.of(message),
                         JobStatus.NEW,
-                        stated.getOrDefault(JobHeaders.DEAD_LETTER_PRINCIPAL, "").intern()));
+                        stated.getOrDefault(JobHeaders.DEAD_LETTER_PRINCIPAL, "")
+                                .intern()));
     }
 
     /** The job under a new number of this node, so that late reports about its earlier deliveries do not apply. Its message id stays. */

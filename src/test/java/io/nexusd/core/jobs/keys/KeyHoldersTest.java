@@ -285,9 +285,8 @@ class KeyHoldersTest extends JobFixture {
     @Test
     void shouldVisitFewClaimsInEachTurnOfADrainAndPassAllOnAtOnce() {
         IntStream.range(0, 1000)
-                .forEach(group -> holders.learn(
-                                heldBy("self", 1).setGroup("g" + group).build())
-                        .isComplete = true);
+                .forEach(group ->
+                        holders.learn(heldBy("self", 1).setGroup("g" + group).build()).isComplete = true);
         peers.onDraining(peer);
         peers.onDraining(SELF);
         holders.advance();
@@ -314,7 +313,9 @@ class KeyHoldersTest extends JobFixture {
 
         holders.learn(heldBy("dead", 2).setGroup("g999").build());
         holders.learn(heldBy("peer", 1).setGroup("g0").build());
-        assertThat(holders.hasIdsToHandOver()).as("a claim that was passed before").isTrue();
+        assertThat(holders.hasIdsToHandOver())
+                .as("a claim that was passed before")
+                .isTrue();
         hasUnconfirmed = false;
         assertThat(holders.hasIdsToHandOver()).isFalse();
     }
