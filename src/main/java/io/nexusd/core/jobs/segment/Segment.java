@@ -24,8 +24,11 @@ public final class Segment {
     /** The objects and entries around the record of a message. */
     private static final int JOB_OVERHEAD_BYTES = 240;
 
-    /** The objects and sets of a segment when it is small, and the sets in all parts of a node that grow with its slots. */
-    private static final int OVERHEAD_BYTES = 1024;
+    /** The objects of its index when that is empty. */
+    private static final int INDEX_BYTES = 340;
+
+    /** The other objects and sets of a segment when it is small, and the sets in all parts of a node that grow with its slots. */
+    private static final int OVERHEAD_BYTES = 730;
 
     private static final int SETS = 12;
 
@@ -36,7 +39,7 @@ public final class Segment {
     private static final int OWNER_BYTES = 640;
 
     /** The entries of a segment in the tables and indexes of a node. */
-    private static final int ENTRY_BYTES = 540;
+    private static final int ENTRY_BYTES = 500;
 
     /** The bit of a revision that says that its job is cancelled. A later revision keeps it, and no revision without it is higher. */
     static final long CANCELLED = 1L << 62;
@@ -474,6 +477,7 @@ public final class Segment {
     /** The memory besides bodies and ids. An owner has a second array of the jobs in memory, and charges their errors elsewhere. */
     long overheadBytes(boolean isOwner) {
         return OVERHEAD_BYTES
+                + INDEX_BYTES
                 + ENTRY_BYTES
                 + SYNC_BYTES
                 + (long) SETS * size / Byte.SIZE

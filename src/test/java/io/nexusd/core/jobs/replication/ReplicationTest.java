@@ -504,9 +504,9 @@ class ReplicationTest extends ScriptedMeshFixture {
                                 .setGreeting(ServerGreeting.newBuilder().setDirectory("d"))),
                 List.of());
         replicate(owner, 1);
-        assertThat(replication.overheadBytes()).isEqualTo(600 + 400 + 2000 + 700);
+        assertThat(replication.overheadBytes()).isEqualTo(600 + 400 + 2070 + 700);
         admit(job());
-        assertThat(replication.overheadBytes()).isEqualTo(600 + 400 + 2 * 2000 + 550 + 700 + 200);
+        assertThat(replication.overheadBytes()).isEqualTo(600 + 400 + 2 * 2070 + 640 + 700 + 200);
     }
 
     @Test

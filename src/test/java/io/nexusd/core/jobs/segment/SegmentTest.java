@@ -29,9 +29,9 @@ class SegmentTest extends JobFixture {
         segment.update(15, 1, JobStatus.due(1, SECOND, "error", nowNs));
         long withStatus = empty + 24 + 3 * page + 32 * 4;
         assertThat(segment.overheadBytes(false)).isEqualTo(withStatus + "error".length());
-        assertThat(segment.overheadBytes(true)).isEqualTo(withStatus + 550 + page);
+        assertThat(segment.overheadBytes(true)).isEqualTo(withStatus + 640 + page);
         segment.end(15);
-        assertThat(segment.overheadBytes(true)).isEqualTo(empty + 550 + 24);
+        assertThat(segment.overheadBytes(true)).isEqualTo(empty + 640 + 24);
     }
 
     @Test
