@@ -2,7 +2,7 @@ import { useMemo, useRef } from "preact/hooks";
 import type { JobGroup, JobGroups, JobState } from "../api/types";
 import { count, duration, names, plural } from "../format";
 import { link, route } from "../route";
-import { forecast, type GroupSample, perSecond } from "../state/jobs";
+import { absence, forecast, type GroupSample, perSecond } from "../state/jobs";
 import { Chart } from "../ui/chart";
 import { Mark } from "../ui/mark";
 import { Empty, Failure, Tabs } from "../ui/notes";
@@ -35,7 +35,7 @@ export function GroupPage({ group, all }: { group: string; all: JobGroups }) {
     <>
       <h1 class="breakable">Group {group}</h1>
       {all.silent_nodes.length > 0 && <Failure>No answer from {names(all.silent_nodes, 10)}: the jobs there are not counted.</Failure>}
-      {figures === undefined ? <Empty>There is no such group.</Empty> : <Group figures={figures} silentNodes={all.silent_nodes} others={all.groups.map(keyOf).filter((key) => key !== group)} />}
+      {figures === undefined ? <Empty>{absence(all)}</Empty> : <Group figures={figures} silentNodes={all.silent_nodes} others={all.groups.map(keyOf).filter((key) => key !== group)} />}
     </>
   );
 }

@@ -1,4 +1,4 @@
-import type { ActionResult, ErrorCount, JobGroup, JobState, JobView } from "../api/types";
+import type { ActionResult, ErrorCount, JobGroup, JobGroups, JobState, JobView } from "../api/types";
 import { duration, names, plural } from "../format";
 
 /** The figures of a group at a time. */
@@ -7,6 +7,13 @@ export interface GroupSample {
   group: JobGroup;
   /** The nodes whose part the figures lack. */
   silentNodes: string[];
+}
+
+/** Why a list lacks a group. */
+export function absence(all: JobGroups): string {
+  return all.groups_not_shown === undefined
+    ? "There is no such group."
+    : `This group is not among the ${plural(all.groups.length, "group")} with the longest backlogs. If it exists, nexusd-cli JOBS LIST shows its jobs.`;
 }
 
 function haveSameNodes(one: GroupSample, other: GroupSample): boolean {

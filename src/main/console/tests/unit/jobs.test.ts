@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { JobGroup, JobView } from "../../src/api/types";
 import { duration } from "../../src/format";
-import { forecast, mayRetry, outcomeOf, perSecond, selectionText, steadyRows } from "../../src/state/jobs";
+import { absence, forecast, mayRetry, outcomeOf, perSecond, selectionText, steadyRows } from "../../src/state/jobs";
 
 const samples = (...figures: Partial<JobGroup>[]) => figures.map((group, i) => ({ atMs: i * 10_000, silentNodes: [] as string[], group: { workers: 1, ...group } as JobGroup }));
 
@@ -20,6 +20,12 @@ test("sums over different nodes are not compared", () => {
   taken[1]!.silentNodes = ["b"];
   expect(perSecond(taken, (group) => group.done)).toEqual([null, null, null, 5]);
   expect(forecast(taken.slice(0, 2))).toBe("300 jobs waiting");
+});
+
+test("a group that a shortened list lacks may exist", () => {
+  const all = { groups: [{}, {}] as JobGroup[], silent_nodes: [] };
+  expect(absence(all)).toBe("There is no such group.");
+  expect(absence({ ...all, groups_not_shown: 5 })).toContain("not among the 2 groups");
 });
 
 test("the rows of errors keep their places", () => {
