@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.stub.StreamObserver;
 import io.nexusd.client.ForeignClient;
 import io.nexusd.client.ForeignSubscription;
+import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.AckRequest;
@@ -22,6 +23,7 @@ import io.nexusd.testkit.TestDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -86,6 +88,9 @@ class CallBalancerIT {
             String at = " at=" + proxy.address();
             proxy.setReady(0, false);
             List<Role> idle = startEach(applications, "listen ack=true topic=idle" + at);
+            // A client may open its stream of acknowledgements later, which would then lead to the silent node.
+            awaitAcknowledgements("idle", 1);
+            awaitAcknowledgements("idle", 2);
             proxy.setReady(0, true);
             proxy.setReady(1, false);
             proxy.setReady(2, false);
@@ -109,6 +114,13 @@ class CallBalancerIT {
             applications.forEach(Application::close);
             mesh.node(0).thaw();
             mesh.complete();
+        }
+    }
+
+    /** Returns when the subscribers of a topic at one node have acknowledged a message. */
+    private static void awaitAcknowledgements(String topic, int node) {
+        try (NexusdClient client = NexusdClient.connect(mesh.at(node))) {
+            client.publish(Message.of(topic, "early " + node).awaitDelivery(Duration.ofMinutes(1)));
         }
     }
 
