@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A scenario that is too slow even for {@code .ci/run}, and whose feature has shorter tests there. It runs with {@code -Dnexusd.long}, as in
+ * A scenario that is too slow even for {@code .ci/run}, and whose feature has other tests there. It runs with {@code -Dnexusd.long}, as in
  * {@code .ci/release}, or when {@code -Dtest} or {@code -Dit.test} selects it, and is otherwise left out and listed.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
