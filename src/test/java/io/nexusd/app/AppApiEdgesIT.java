@@ -18,6 +18,7 @@ import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.LedgerCheck;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.grpc.health.v1.HealthCheckRequest;
@@ -80,6 +81,7 @@ class AppApiEdgesIT {
     }
 
     @Test
+    @ReleaseRun
     void shouldHoldBackAStreamForASubscriberWithASmallQueue() {
         int count = 500;
         byte[] filler = new byte[20_000];

@@ -8,6 +8,7 @@ import io.nexusd.client.ForeignSubscription;
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Program;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.BufferedReader;
@@ -52,6 +53,7 @@ class CliOutputIT {
     @ValueSource(
             strings = {"SUB out/#", "SUB out/# --raw", "--json SUB out/#", "MONITOR", "--json MON", "TOP --interval 100"
             })
+    @ReleaseRun
     void shouldEndWhenThePipeIsClosed(String line) throws Exception {
         ProcessBuilder command = command(cli(line));
         Process process = command.redirectError(errors()).start();
@@ -92,6 +94,7 @@ class CliOutputIT {
                 "bench --help",
                 "certs node --help"
             })
+    @ReleaseRun
     void shouldFailOnAFullDevice(String line) throws Exception {
         List<String> words = List.of(line.split(" "));
         List<String> all = words.get(0).equals("cli") ? cli(line.substring("cli ".length())) : words;

@@ -12,6 +12,7 @@ import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestCertificates;
 import io.nexusd.testkit.TestDaemon;
@@ -88,6 +89,7 @@ class ForeignLanguagesIT {
     }
 
     @Test
+    @ReleaseRun
     void shouldServeNodeApplications() throws Exception {
         Needs.NODE.require();
         Path home = WORK.resolve("node");

@@ -8,6 +8,7 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.client.Subscribe;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.MeshState;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The log follows fifty jobs through a kill, a drain and a failure. */
 @ExtendWith(ShowLogs.class)
+@ReleaseRun
 class JobLogIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int JOBS = 50;

@@ -21,7 +21,7 @@ import io.nexusd.proto.admin.GetInfoRequest;
 import io.nexusd.proto.mesh.NodeStateRequest;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.testkit.FreePort;
-import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonArray;
@@ -58,7 +58,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Sends each RPC and route its largest inputs, and the smallest that are too large, under a small heap. The RPCs come from the descriptors and the
  * routes from their references, so a new one is tested too.
  */
-@LongRun
+@ReleaseRun
 @ExtendWith(ShowLogs.class)
 class LargestInputsIT {
     private static final int MIB = 1024 * 1024;

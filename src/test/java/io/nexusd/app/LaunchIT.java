@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -156,6 +157,7 @@ class LaunchIT {
     }
 
     @Test
+    @ReleaseRun
     void shouldCreateNoTemporaryFiles(@TempDir Path directory) throws IOException {
         String option = "-Djava.io.tmpdir=" + directory;
         try (TestDaemon daemon =
@@ -224,6 +226,7 @@ class LaunchIT {
     }
 
     @Test
+    @ReleaseRun
     void shouldKeepTheDemoRunningUntilItIsStopped() throws Exception {
         try (TestDaemon demo =
                 TestDaemon.builder("demo-stay").arguments("demo", "--stay").start()) {
@@ -267,6 +270,7 @@ class LaunchIT {
     }
 
     @Test
+    @ReleaseRun
     void shouldReleaseMemoryWhenIdle() throws IOException {
         List<TestDaemon> daemons = new ArrayList<>();
         try {

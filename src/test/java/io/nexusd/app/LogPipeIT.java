@@ -13,6 +13,7 @@ import io.nexusd.client.ForeignSubscription;
 import io.nexusd.proto.admin.LogLevelRequest;
 import io.nexusd.proto.admin.LogLevelResponse;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -79,6 +80,7 @@ class LogPipeIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"text", "json"})
+    @ReleaseRun
     void shouldServeAndStopWhileTheLogIsBlocked(String format) throws Exception {
         // Opened for reading and writing, so that opening does not block.
         try (RandomAccessFile unread = new RandomAccessFile(pipe.toFile(), "rw");

@@ -14,6 +14,7 @@ import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.InvalidEdits;
 import io.nexusd.testkit.LiveFile;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.nexusd.testkit.Traffic;
@@ -231,6 +232,7 @@ class ReloadIT {
     }
 
     @Test
+    @ReleaseRun
     void shouldApplyNothingOfInvalidEdits() throws IOException {
         long seed = System.nanoTime();
         System.out.println("invalid edits: seed " + seed);

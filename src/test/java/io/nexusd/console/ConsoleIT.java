@@ -13,6 +13,7 @@ import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.NodeProject;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
@@ -56,6 +57,7 @@ class ConsoleIT {
     }
 
     @Test
+    @ReleaseRun
     void shouldWorkInABrowser() throws Exception {
         Needs.CHROMIUM.require();
         List<TestDaemon> daemons = startMesh();

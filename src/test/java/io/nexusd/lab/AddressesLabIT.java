@@ -3,8 +3,8 @@ package io.nexusd.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.time.Duration;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Nodes that advertise addresses which other nodes cannot use. */
 @ExtendWith(ShowLogs.class)
-@LongRun
+@ReleaseRun
 class AddressesLabIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String BRIDGE = "172.17.0.1";

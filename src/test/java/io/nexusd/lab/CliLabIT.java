@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexusd.lab.Host.Options;
 import io.nexusd.testkit.CliRun;
-import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.Program;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The command line client on a network with daemons that do not accept all of its calls. */
 @ExtendWith(ShowLogs.class)
-@LongRun
+@ReleaseRun
 class CliLabIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.time.Duration;
@@ -33,6 +34,7 @@ class DnsLabIT {
     }
 
     @Test
+    @ReleaseRun
     void shouldFormAMeshWhileNamesAppearOneByOne() {
         try (Lab lab = Lab.withHosts(3)) {
             DnsServer dns = lab.dns();

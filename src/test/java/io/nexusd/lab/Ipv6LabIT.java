@@ -7,9 +7,9 @@ import io.nexusd.client.ForeignSubscription;
 import io.nexusd.lab.Lab.Families;
 import io.nexusd.testkit.Baseline;
 import io.nexusd.testkit.CliRun;
-import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.Program;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Hosts with IPv6 addresses only, and hosts with addresses of both families. */
 @ExtendWith(ShowLogs.class)
-@LongRun
+@ReleaseRun
 class Ipv6LabIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String GROUP = "ff05::2a01";

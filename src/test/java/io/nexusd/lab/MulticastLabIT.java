@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.proto.discovery.Beacon;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -142,6 +143,7 @@ class MulticastLabIT {
     }
 
     @Test
+    @ReleaseRun
     void shouldFollowChangesOfTheInterface() {
         try (Lab lab = Lab.withHosts(2)) {
             Host changing = lab.host(1);

@@ -14,6 +14,7 @@ import io.nexusd.proto.admin.DismissNodeResponse;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ReleaseRun;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -360,6 +361,7 @@ class AbsentSessionsSimulationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kill", "stop"})
+    @ReleaseRun
     void shouldLetAPublishWaitForItsOwnSessionsAndNotForAllOfALongTakeover(String how) {
         Simulation sim = mesh(2, 1).up();
         int fleet = 1500;

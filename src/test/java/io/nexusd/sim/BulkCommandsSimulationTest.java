@@ -15,6 +15,7 @@ import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.transport.grpc.ServiceNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -238,6 +239,7 @@ class BulkCommandsSimulationTest {
 
     @ParameterizedTest(name = "{0}, disks: {1}")
     @MethodSource("options")
+    @ReleaseRun
     void shouldRetryEachFailedJobOnceBesideAWorker(Option option, boolean hasDisks) {
         start(2, hasDisks);
         List<String> jobs = publishDue(option);

@@ -16,6 +16,7 @@ import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ReleaseRun;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -161,6 +162,7 @@ class DiskBacklogSimulationTest {
     }
 
     @Test
+    @ReleaseRun
     void shouldMoveMoreThanTheOthersHaveMemoryFor() {
         Simulation sim =
                 Visits.mesh(6, 3).memory(32 << 20).declare("idle", "idle").up();

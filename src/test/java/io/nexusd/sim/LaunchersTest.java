@@ -2,14 +2,14 @@ package io.nexusd.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Program;
+import io.nexusd.testkit.ReleaseRun;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** A seed that fails in CI must fail in the same way from a shell or an IDE. */
-@LongRun
+@ReleaseRun
 class LaunchersTest {
     @Test
     void shouldRepeatASeedInAJvmWithOtherOptions() throws Throwable {

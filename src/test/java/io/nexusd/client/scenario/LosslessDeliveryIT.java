@@ -55,6 +55,7 @@ class LosslessDeliveryIT {
     }
 
     @Test
+    @Tag("load")
     void shouldLoseNothingInARollingRestart() {
         try (TcpProxy balancer = balancer()) {
             numbers.listen(mesh.at(0, 1, 2));

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.testkit.FreePort;
-import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Program;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.TestDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the recipes of the manual in one shell outside the checkout. The lines of a {@code text} block must follow the commands before it in
  * this order, where an ellipsis stands for any text.
  */
-@LongRun
+@ReleaseRun
 class RecipesIT {
     private static final Pattern BLOCK = Pattern.compile("```(\\w+)\n(.*?)```", Pattern.DOTALL);
 

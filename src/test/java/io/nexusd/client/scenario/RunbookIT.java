@@ -8,9 +8,9 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.client.Subscribe;
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.FreePort;
-import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.Program;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of the runbook in the manual, on the nodes and the billing service of the example shop, without the pauses of that service. */
 @ExtendWith(ShowLogs.class)
-@LongRun
+@ReleaseRun
 class RunbookIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Path BILLING = Path.of("examples/shop/billing/billing.py");

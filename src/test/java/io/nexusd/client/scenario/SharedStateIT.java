@@ -8,6 +8,7 @@ import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.RetainedMap;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TcpProxy;
 import java.time.Duration;
@@ -118,6 +119,7 @@ class SharedStateIT {
 
     @ParameterizedTest
     @EnumSource(Language.class)
+    @ReleaseRun
     void shouldHoldAValueThroughADrainUntilItIsWithdrawnClosedOrKilled(Language language) {
         String topic = "present/" + language;
         List<String> seen = new CopyOnWriteArrayList<>();

@@ -9,6 +9,7 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.Figures;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.IOException;
@@ -329,6 +330,7 @@ class SingleDaemonIT {
     }
 
     @Test
+    @ReleaseRun
     void shouldKeepMemoryFlatWhileAHandlerStalls() {
         List<Role> stalled = applications.stream()
                 .map(application -> application.start("work topic=flood at=" + address))

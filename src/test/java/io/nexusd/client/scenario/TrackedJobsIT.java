@@ -3,6 +3,7 @@ package io.nexusd.client.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TcpProxy;
 import io.nexusd.testkit.TestDaemon;
@@ -184,6 +185,7 @@ class TrackedJobsIT {
     }
 
     @Test
+    @ReleaseRun
     void shouldAwaitManyLargeResults() {
         inEachLanguage(queue -> {
             queue.worker("").close();

@@ -6,6 +6,7 @@ import io.nexusd.core.flow.BoundedQueue.Offered;
 import io.nexusd.core.flow.BoundedQueue.WaitingProducer;
 import io.nexusd.core.flow.ProducerThrottle.OtherReceivers;
 import io.nexusd.model.Settings.BackpressurePolicy;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.Rounds;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -98,6 +99,7 @@ class ProducerThrottleTest {
     }
 
     @Test
+    @ReleaseRun
     void shouldSlowProducersForOthersOnlyForTheShareOfTime() {
         for (int share : new int[] {0, 10, 50, 90}) {
             Run run = new Run(1_000);

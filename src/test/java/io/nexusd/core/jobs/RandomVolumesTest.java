@@ -9,7 +9,7 @@ import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.sim.Seeds;
-import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ReleaseRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Servers with disks and backlogs through random faults. After each, every open job has one owner. It has two disks throughout. */
-@LongRun
+@ReleaseRun
 class RandomVolumesTest {
     private static final int BACKLOG_JOBS = 16;
     private static final int[] AWAY_SECONDS = {0, 1, 4, 7, 70};

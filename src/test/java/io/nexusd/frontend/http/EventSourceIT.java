@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TcpProxy;
 import io.nexusd.testkit.TestDaemon;
@@ -118,6 +119,7 @@ class EventSourceIT {
                 "@microsoft/fetch-event-source",
                 "launchdarkly-eventsource"
             })
+    @ReleaseRun
     void shouldResumeWithOtherLibraries(String library) throws Exception {
         try (TestDaemon daemon = TestDaemon.onLoopback("libraries")
                         .environment("NEXUSD_HISTORY_LINGER_MS", "600000")

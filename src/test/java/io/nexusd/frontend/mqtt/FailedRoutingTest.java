@@ -12,6 +12,7 @@ import io.nexusd.launch.Node;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ReleaseRun;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -192,6 +193,7 @@ class FailedRoutingTest {
         }
 
         @Test
+        @ReleaseRun
         void shouldPublishTheRepetitionIfTheRouterOfTheOriginalHangs(@TempDir Path dir) throws Exception {
             CompletableFuture<Void> isDue = new CompletableFuture<>();
             String message = text("a/b") + "0007" + "01";

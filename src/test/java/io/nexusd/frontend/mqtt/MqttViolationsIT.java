@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.IOException;
@@ -148,6 +149,7 @@ class MqttViolationsIT {
     }
 
     @Test
+    @ReleaseRun
     void shouldServeOthersWhileAClientReadsNothing() throws IOException {
         try (RawClient deaf = connected();
                 Device reader = new Device("reader", PORT).connect().subscribe("flood", 1);
