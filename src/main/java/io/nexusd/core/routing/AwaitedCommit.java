@@ -10,13 +10,16 @@ import java.util.stream.Stream;
 
 /** The publishes of a burst that the stored sessions of one node want. */
 final class AwaitedCommit {
+    /** A wait can be long, so it keeps no payload. */
+    private record Published(String topic, long number) {}
+
     private final BitSet refusable = new BitSet();
 
     /** Those that a stored session did not find in the origin log. */
     private final BitSet evicted = new BitSet(0);
 
     /** By index in the burst; null for the other publishes. */
-    private final List<Envelope> messages = new ArrayList<>();
+    private final List<Published> messages = new ArrayList<>();
 
     private long lastNumber;
 
@@ -37,7 +40,7 @@ final class AwaitedCommit {
         while (messages.size() < index) {
             messages.add(null);
         }
-        messages.add(message);
+        messages.add(new Published(message.topic(), message.number()));
         if (isForwarded) {
             onForwarded(message);
         }
@@ -67,12 +70,12 @@ final class AwaitedCommit {
     }
 
     Stream<String> topics() {
-        return messages.stream().flatMap(Stream::ofNullable).map(Envelope::topic);
+        return messages.stream().flatMap(Stream::ofNullable).map(Published::topic);
     }
 
     void onGap(StoredGap gap) {
         for (int index = evicted.nextClearBit(0); index < messages.size(); index = evicted.nextClearBit(index + 1)) {
-            Envelope message = messages.get(index);
+            Published message = messages.get(index);
             evicted.set(index, message != null && gap.includes(message.topic(), message.number()));
         }
     }
