@@ -8,8 +8,8 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.client.Subscribe;
 import io.nexusd.lab.Lab;
 import io.nexusd.testkit.Baseline;
-import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.MeshState;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installations of the last release that have relied on its defaults follow the steps of the changelog, and keep their waiting jobs. */
-@LongRun
+@ReleaseRun
 @ExtendWith(ShowLogs.class)
 class DefaultsUpgradeIT {
     private static final Subscribe WORKER =

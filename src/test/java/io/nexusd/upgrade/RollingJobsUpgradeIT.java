@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.testkit.Baseline;
-import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Program;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replaces three servers of the last release in turn, each as soon as the last is ready, while a sidecar and a client of that release publish and work. */
 @ExtendWith(ShowLogs.class)
-@LongRun
+@ReleaseRun
 class RollingJobsUpgradeIT {
     private static final int SERVERS = 3;
     private static final int BACKLOG = 1000;

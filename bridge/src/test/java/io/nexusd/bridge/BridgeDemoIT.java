@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.Program;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.TestBridge;
 import io.nexusd.testkit.TestDaemon;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ class BridgeDemoIT {
     }
 
     @Test
+    @ReleaseRun
     void shouldShowThatMessagesSurviveTheEndOfAllNodes() {
         Needs.NATS_SERVER.require();
         // As for users of Debian other than root.

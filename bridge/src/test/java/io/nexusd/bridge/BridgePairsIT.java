@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.client.DurableNames;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
-import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.NatsServer;
+import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.TestBridge;
 import io.nexusd.testkit.TestDaemon;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two bridges that share an engine. */
-@LongRun
+@ReleaseRun
 class BridgePairsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int MESSAGES = 2000;
