@@ -1,6 +1,7 @@
 package example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -138,7 +139,8 @@ class LifecycleTest {
                 .filter(thread -> !ofOtherContexts.contains(thread))
                 .findFirst()
                 .orElseThrow();
-        assertTrue(keeper.join(Duration.ofMinutes(1)));
+        keeper.join(TimeUnit.MINUTES.toMillis(1));
+        assertFalse(keeper.isAlive());
     }
 
     @Test
