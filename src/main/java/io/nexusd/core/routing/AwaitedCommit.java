@@ -15,7 +15,7 @@ final class AwaitedCommit {
 
     private final BitSet refusable = new BitSet();
 
-    /** Those that a stored session did not find in the origin log. */
+    /** The publishes that a stored session did not find in the origin log. */
     private final BitSet evicted = new BitSet(0);
 
     /** By index in the burst; null for the other publishes. */
@@ -80,7 +80,7 @@ final class AwaitedCommit {
         }
     }
 
-    /** The indexes of those that lie in the gap of a stored session, and whose publishers can be told of it. */
+    /** The indexes of the publishes that lie in the gap of a stored session, and whose publishers can be told of it. */
     Stream<Integer> evicted() {
         return evicted.stream().filter(refusable::get).boxed();
     }

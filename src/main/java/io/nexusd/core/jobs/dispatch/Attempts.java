@@ -95,20 +95,21 @@ public final class Attempts {
 
     /** Applies what a node reports. Returns whether a job came back from a session of this node, so that it stays in the ledger. */
     public boolean onOutcome(NodeId from, JobOutcome outcome) {
+        Job job = store.get(outcome.job());
         // Only an end is worth a read.
-        if (isEnd(outcome) && store.get(outcome.job()) == null) {
-            store.lateAcknowledgements().load(outcome.job(), 0, () -> apply(from, outcome));
+        if (job == null && isEnd(outcome)) {
+            store.lateAcknowledgements().load(outcome.job(), 0, () -> apply(store.get(outcome.job()), from, outcome));
             return false;
         }
-        return apply(from, outcome);
+        return apply(job, from, outcome);
     }
 
     private static boolean isEnd(JobOutcome outcome) {
         return outcome.result() == Result.DONE || outcome.result() == Result.GIVEN_UP;
     }
 
-    private boolean apply(NodeId from, JobOutcome outcome) {
-        Job job = store.get(outcome.job());
+    /** The job is null if it is not in memory. */
+    private boolean apply(Job job, NodeId from, JobOutcome outcome) {
         if (job == null) {
             onAbsent(from, outcome);
             return false;

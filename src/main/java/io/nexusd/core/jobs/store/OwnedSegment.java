@@ -22,7 +22,7 @@ final class OwnedSegment {
     /** Those of them that an earlier owner may have granted. */
     final BitSet doubtful = new BitSet(0);
 
-    /** Those of them that a worker has had, and may yet acknowledge. */
+    /** The jobs on the disk that a worker has had, and may yet acknowledge. */
     final BitSet attempted = new BitSet(0);
 
     /** The jobs that this node has had in memory, so that it knows their leases. */
