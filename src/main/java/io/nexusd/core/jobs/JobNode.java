@@ -5,6 +5,7 @@ import io.nexusd.bus.Storage.Extent;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.JobCodec;
+import io.nexusd.core.cluster.Checklist;
 import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobDisk;
@@ -57,6 +58,7 @@ import io.nexusd.proto.notes.Wire.Outcomes;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -114,6 +116,7 @@ public final class JobNode {
     private final Tracking tracking;
     private final JobPost post;
     private final Freezes freezes;
+    private final Checklist<BooleanSupplier> handover = new Checklist<>(this::handoverConditions);
     private JobRules rules;
     private boolean mayWorkersDiffer;
     private boolean isStopDue;
@@ -465,12 +468,17 @@ public final class JobNode {
 
     /** Whether other nodes have all jobs and ids of this node that they can take. */
     public boolean isHandedOver() {
-        return submitter.isEmpty()
-                && replication.whereabouts().isHandedOver()
-                && !replication.awaitsSpareCopies()
-                && !grants.awaitsAnswers()
-                && !(peers.isRetiring() && format1.isMigrating())
-                && !holders.hasIdsToHandOver();
+        return handover.all(BooleanSupplier::getAsBoolean);
+    }
+
+    private List<BooleanSupplier> handoverConditions() {
+        return List.of(
+                submitter::isEmpty,
+                () -> !grants.awaitsAnswers(),
+                () -> !(peers.isRetiring() && format1.isMigrating()),
+                replication.whereabouts()::isHandedOver,
+                () -> !replication.awaitsSpareCopies(),
+                () -> !holders.hasIdsToHandOver());
     }
 
     /** Whether this node has nothing with a deadline, because a higher rank keeps its jobs. */

@@ -2,6 +2,7 @@ package io.nexusd.core.routing;
 
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Retirement;
+import io.nexusd.core.cluster.Checklist;
 import io.nexusd.core.cluster.Drainable;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
@@ -27,6 +28,7 @@ final class Departure {
     private final NoteExchange notes;
     private final NotePeers peers;
     private final List<Drainable> holders;
+    private final Checklist<Drainable> handover;
     private final Disk disk;
     private final Meters meters;
     private boolean isHandingOver;
@@ -36,6 +38,7 @@ final class Departure {
         this.notes = notes;
         this.peers = notes.peers();
         this.holders = holders;
+        handover = new Checklist<>(() -> holders);
         this.disk = disk;
         this.meters = meters;
     }
@@ -54,8 +57,9 @@ final class Departure {
         long untilNs = peers.clock().nowNs() + step.limit().withinMs() * 1_000_000L;
         Future<Void> ended = notes.when(() -> {
             holders.forEach(holder -> holder.proceed(step.phase()));
+            boolean mayGetHeir = looksUpPeers || peers.joining().mayMeetPeers();
             return (!isUnlimited && untilNs - peers.clock().nowNs() <= 0)
-                    || pending(looksUpPeers || peers.joining().mayMeetPeers()).isEmpty();
+                    || handover.all(holder -> holder.pending(mayGetHeir).isEmpty());
         });
         if (isUnlimited) {
             return ended.onSuccess(v -> {

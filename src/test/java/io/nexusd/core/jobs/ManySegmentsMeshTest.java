@@ -78,4 +78,22 @@ class ManySegmentsMeshTest {
             assertThat(SegmentInvariants.unsettled(server.node.replication())).isZero();
         }
     }
+
+    @Test
+    void shouldNotVisitAllSegmentsEachTimeThatADrainAsks() {
+        int groups = 100;
+        mesh.rules.backlogBytes *= 100;
+        IntStream.range(0, groups).forEach(i -> mesh.rules.declare("$share/g" + i + "/t/" + i, ""));
+        MeshNode server = mesh.withDisk("a");
+        IntStream.range(0, groups).forEach(i -> server.publish("t/" + i));
+        mesh.beginDrain(server);
+        Runnable turn = () -> {
+            assertThat(server.node.isHandedOver()).isFalse();
+            assertThat(server.node.open()).isEqualTo(groups);
+        };
+        turn.run();
+
+        assertThat(new Visits(server.node).during(turn))
+                .allSatisfy((field, count) -> assertThat(count).as(field).isLessThan(10));
+    }
 }

@@ -2,6 +2,7 @@ package io.nexusd.core.jobs.keys;
 
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.Checklist;
 import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
@@ -25,10 +26,8 @@ import io.nexusd.proto.jobs.KeyState;
 import io.nexusd.proto.jobs.StoredKeyHolder;
 import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Note;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -87,8 +86,7 @@ public final class KeyHolders {
     /** The kept claims whose ordered jobs go on here until their successor is ready. */
     private final Set<KeyClaim> serving = new HashSet<>();
 
-    /** The names at which {@link #hasIdsToHandOver} continues, since a drain asks in each turn. */
-    private final Deque<String> unchecked = new ArrayDeque<>();
+    private final Checklist<String> handover = new Checklist<>(() -> this.claims.keySet());
 
     private boolean isAnnouncementDue;
     private boolean wasDraining;
@@ -277,24 +275,10 @@ public final class KeyHolders {
 
     /** Whether a draining node has ids that no other node is known to have. */
     public boolean hasIdsToHandOver() {
-        if (skipToUnpassedIds()) {
-            return true;
-        }
-        // A claim that an earlier call has skipped may have got ids since.
-        unchecked.addAll(claims.keySet());
-        return skipToUnpassedIds();
-    }
-
-    /** Returns whether one of the unchecked claims has ids to hand over. That claim is the first for the next call. */
-    private boolean skipToUnpassedIds() {
-        while (!unchecked.isEmpty()) {
-            KeyClaim claim = claims.get(unchecked.getFirst());
-            if (claim != null && mustPassIds(claim) && hasIds(claim)) {
-                return true;
-            }
-            unchecked.removeFirst();
-        }
-        return false;
+        return !handover.all(name -> {
+            KeyClaim claim = claims.get(name);
+            return claim == null || !mustPassIds(claim) || !hasIds(claim);
+        });
     }
 
     private boolean mustPassIds(KeyClaim claim) {

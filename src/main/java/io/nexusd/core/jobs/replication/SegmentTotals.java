@@ -92,6 +92,7 @@ final class SegmentTotals {
     private final Set<String> changedNames = new LinkedHashSet<>();
 
     private int buckets;
+    private long jobBytes;
 
     SegmentTotals(NodeId self) {
         this.self = self;
@@ -170,6 +171,7 @@ final class SegmentTotals {
     private void add(SegmentSync sync, int sign) {
         Bucket bucket = sync.bucket;
         bucket.sum = bucket.sum.plus(sync.counted, sign);
+        jobBytes += sign * sync.counted.bytes();
         if (bucket.state.isOwner()) {
             ownedByTarget.compute(bucket.state.target(), (target, before) -> {
                 Sum after = (before == null ? Sum.ZERO : before).plus(sync.counted, sign);
@@ -219,6 +221,12 @@ final class SegmentTotals {
     Map<Optional<NodeId>, Sum> ownedByTarget() {
         update();
         return ownedByTarget;
+    }
+
+    /** The size of all jobs of which this node has a copy. */
+    long jobBytes() {
+        update();
+        return jobBytes;
     }
 
     long bytes() {

@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs.replication;
 
+import io.nexusd.core.cluster.Checklist;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobRules;
@@ -77,12 +78,14 @@ public final class Whereabouts {
     private final ReplicaChoice choice;
     private final Supplier<JobRules> rules;
     private final SegmentTotals totals;
+    private final Checklist<SegmentSync> handover;
 
     Whereabouts(ReplicationParts parts, ReplicaChoice choice, Supplier<JobRules> rules) {
         peers = parts.peers();
         disk = parts.disk();
         syncs = parts.syncs();
         totals = syncs.totals;
+        handover = new Checklist<>(syncs::all);
         links = parts.links();
         servers = parts.servers();
         this.choice = choice;
@@ -393,22 +396,40 @@ public final class Whereabouts {
 
     /** The number of jobs that this node owns, or has yet to pass on for a retirement, which needs the outcomes too. */
     public long remaining() {
+        if (!peers.isRetiring()) {
+            return ownedJobs();
+        }
         return syncs.all().stream()
-                .filter(sync -> syncs.isOwner(sync) || (peers.isRetiring() && !isHandedOver(sync, true)))
-                .mapToLong(sync -> peers.isRetiring() ? sync.segment.jobs() : sync.segment.asJobs(sync.segment.jobs()))
+                .filter(sync -> syncs.isOwner(sync) || !isHandedOver(sync, true))
+                .mapToLong(sync -> sync.segment.jobs())
                 .sum();
+    }
+
+    private long ownedJobs() {
+        long outcomes = totals.of(Tracked.OUTCOMES)
+                .filter(bucket -> bucket.state.isOwner())
+                .mapToLong(bucket -> bucket.sum.jobs())
+                .sum();
+        return totals.ownedByTarget().values().stream()
+                        .mapToLong(SegmentTotals.Sum::jobs)
+                        .sum()
+                - outcomes;
+    }
+
+    /** Whether this node has only replicas to pass on, which a node that does not retire can leave behind. */
+    public boolean hasOnlyReplicas() {
+        return !peers.isRetiring() && ownedJobs() == 0;
     }
 
     /** Whether this draining node has passed on all that other nodes can take. */
     public boolean isHandedOver() {
-        long bytes = syncs.all().stream().mapToLong(SegmentSync::bytes).sum();
         // The owners wait for a disk with a large backlog to return, instead of copying that.
         boolean needsSuccessor = !disk.isOn()
                 || disk.isFailing()
                 || peers.isRetiring()
-                || bytes <= rules.get().backlogBytes();
-        return syncs.all().stream().allMatch(sync -> isHandedOver(sync, needsSuccessor))
-                && links.all().stream().noneMatch(link -> link.areEndsDue && link.answers());
+                || totals.jobBytes() <= rules.get().backlogBytes();
+        return links.all().stream().noneMatch(link -> link.areEndsDue && link.answers())
+                && handover.all(sync -> sync.isRemoved || isHandedOver(sync, needsSuccessor));
     }
 
     private boolean isHandedOver(SegmentSync sync, boolean needsSuccessor) {

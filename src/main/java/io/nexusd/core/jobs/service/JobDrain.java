@@ -33,7 +33,7 @@ public record JobDrain(JobService jobs) implements Drainable {
             return Optional.empty();
         }
         return Optional.of(
-                jobs.node().open() == 0
+                jobs.node().replication().whereabouts().hasOnlyReplicas()
                         ? "another server for the replicas of other nodes' jobs; add a server, or stop this one and leave those jobs with one copy"
                         : "a server with a data directory and room for the jobs (data.max-bytes)");
     }
