@@ -41,11 +41,4 @@ public final class StoredFilter {
                 .map(StoredFilter::markedBy)
                 .toList();
     }
-
-    /** An interest without its marks. It may be large, so one that has none is not copied. */
-    public static List<String> withoutMarks(List<String> interest) {
-        return interest.stream().anyMatch(StoredFilter::isMark)
-                ? interest.stream().filter(element -> !isMark(element)).toList()
-                : interest;
-    }
 }

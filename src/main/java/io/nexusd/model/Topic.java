@@ -105,7 +105,11 @@ public final class Topic {
      * mesh, but not for an MQTT client (MQTT-4.7.2-1).
      */
     public static boolean isHiddenFromMqtt(String filter, String topic) {
-        return topic.startsWith("%$") && (filter.charAt(0) == '+' || filter.charAt(0) == '#');
+        return topic.startsWith("%$") && beginsWithWildcard(filter);
+    }
+
+    public static boolean beginsWithWildcard(String filter) {
+        return filter.charAt(0) == '+' || filter.charAt(0) == '#';
     }
 
     /** The levels of a filter before its first wildcard; the whole filter if it has none. */

@@ -34,6 +34,6 @@ class StoredFilterTest {
         List<String> interest = List.of("#", "$share/g/a", "$stored/#", "$stored/a/+", "a/+");
 
         assertThat(StoredFilter.markedIn(interest)).containsExactly("#", "a/+");
-        assertThat(StoredFilter.withoutMarks(interest)).containsExactly("#", "$share/g/a", "a/+");
+        assertThat(InterestMarks.without(interest)).containsExactly("#", "$share/g/a", "a/+");
     }
 }

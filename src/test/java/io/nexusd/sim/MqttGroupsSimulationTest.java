@@ -80,32 +80,55 @@ class MqttGroupsSimulationTest {
         assertThat(second.payloads()).containsExactlyInAnyOrderElementsOf(numbers(0, 50));
     }
 
-    @Test
-    void shouldPassOverMqttMembersWithoutAcknowledgements() {
-        Simulation sim = mesh().up();
-        for (int node = 0; node < 3; node++) {
-            MqttDevice device = sim.mqtt(node);
-            device.connect("member" + node);
-            device.exchange(
-                    MqttMessageBuilders.subscribe()
-                            .messageId(1)
-                            .addSubscription(MqttQoS.AT_MOST_ONCE, "$share/g/#")
-                            .build(),
-                    MqttMessageType.SUBACK);
+    private static void plainMember(Simulation sim, int node) {
+        MqttDevice device = sim.mqtt(node);
+        device.connect("member" + node);
+        device.exchange(
+                MqttMessageBuilders.subscribe()
+                        .messageId(1)
+                        .addSubscription(MqttQoS.AT_MOST_ONCE, "$share/g/#")
+                        .build(),
+                MqttMessageType.SUBACK);
+    }
+
+    private static GrpcSubscription plainMember(GrpcClient client) {
+        return client.subscribe(GrpcClient.awaiting("#").setGroup("g"));
+    }
+
+    @ParameterizedTest(name = "on {0} nodes")
+    @ValueSource(ints = {3, 12})
+    void shouldPassOverMqttMembersWithoutAcknowledgements(int size) {
+        Simulation sim = new Simulation(1, size).set("mqtt.port", 1883).up();
+        for (int node = 0; node < size; node++) {
+            plainMember(sim, node);
         }
         sim.run(ofSeconds(2));
         sim.node(0).client().publish(DOLLAR, "for nobody");
-        sim.run(ofSeconds(2));
-        GrpcSubscription other =
-                sim.node(2).client().subscribe(GrpcClient.awaiting("#").setGroup("g"));
-        sim.run(ofSeconds(2));
+        GrpcSubscription other = plainMember(sim.node(2).client());
 
-        for (int node = 0; node < 3; node++) {
+        for (int node = 0; node < size; node++) {
             sim.node(node).client().publishNumbers(DOLLAR, 20 * node, 20 * node + 20);
         }
         sim.run(ofSeconds(2));
 
-        assertThat(other.payloads()).containsExactlyInAnyOrderElementsOf(numbers(0, 60));
+        assertThat(other.payloads()).containsExactlyInAnyOrderElementsOf(numbers(0, 20 * size));
         sim.nodes().forEach(SimNode::awaitBalance);
+    }
+
+    @Test
+    void shouldCountAGroupOnlyWhileAMemberMayGetTheMessage() {
+        Simulation sim = mesh().up();
+        plainMember(sim, 0);
+        sim.run(ofSeconds(2));
+        sim.nodes().forEach(MqttGroupsSimulationTest::assertNoJob);
+        assertThat(sim.node(1).view("/peerz").encode()).contains("$share/g/#").doesNotContain("$mqtt");
+
+        GrpcSubscription other = plainMember(sim.node(0).client());
+        assertThat(sim.node(1).client().publish(DOLLAR, "x").getSubscriberCount())
+                .isOne();
+
+        sim.node(0).client().unsubscribe(other.id());
+        sim.run(ofSeconds(2));
+        sim.nodes().forEach(MqttGroupsSimulationTest::assertNoJob);
     }
 }

@@ -342,7 +342,7 @@ final class Dispatch {
             if (member.isPresent()) {
                 DispatchBatch.assign(assignments, new Assignment(member.get(), sharedFilter, 0));
             } else {
-                routes.groups().assignNode(sharedFilter).ifPresent(id -> peers.assign(id, sharedFilter));
+                routes.groups().assignNode(sharedFilter, topic).ifPresent(id -> peers.assign(id, sharedFilter));
             }
         }
         return assignments;

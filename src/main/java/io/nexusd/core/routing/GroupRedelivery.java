@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
-import java.util.function.Predicate;
 
 /**
  * Assigns messages of groups to another member when the assigned one is no longer available or has not processed them, on this node before
@@ -116,29 +115,18 @@ final class GroupRedelivery {
             decisions.expired.add(message);
             return true;
         }
+        if (hops > MAX_HOPS) {
+            return false;
+        }
         String sharedFilter = message.sharedFilter();
         String topic = message.envelope().topic();
         GroupAssignment groups = routes.groups();
-        Predicate<NodeId> isWilling = id -> accepts.test(id, message.envelope());
-        Optional<Long> member;
-        Optional<NodeId> node;
-        if (groups.isHiddenFromAll(sharedFilter, topic)) {
-            // No node knows which others have only MQTT members, so the message makes one round. It then ends at a
-            // member that drops it. If it waited instead, each retry would begin another round.
-            node = hops <= Math.min(MAX_HOPS, groups.nodes(sharedFilter).size() + 1)
-                    ? groups.nodeAfter(sharedFilter, self, isWilling)
-                    : Optional.empty();
-            member = node.isPresent()
-                    ? Optional.empty()
-                    : Optional.of(groups.members(sharedFilter).getFirst());
-        } else if (hops > MAX_HOPS) {
-            return false;
-        } else {
-            member = groups.assignMemberExcept(sharedFilter, topic, message.triedMember());
-            node = member.isPresent() ? Optional.empty() : groups.assignNode(sharedFilter, isWilling);
-            if (member.isEmpty() && node.isEmpty()) {
-                member = groups.assignMember(sharedFilter, topic);
-            }
+        Optional<Long> member = groups.assignMemberExcept(sharedFilter, topic, message.triedMember());
+        Optional<NodeId> node = member.isPresent()
+                ? Optional.empty()
+                : groups.assignNode(sharedFilter, topic, id -> accepts.test(id, message.envelope()));
+        if (member.isEmpty() && node.isEmpty()) {
+            member = groups.assignMember(sharedFilter, topic);
         }
         if (member.isPresent()) {
             Assignment assignment = new Assignment(member.get(), sharedFilter, hops, message.deliveries());

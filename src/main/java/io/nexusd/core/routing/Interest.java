@@ -3,8 +3,8 @@ package io.nexusd.core.routing;
 import io.nexusd.bus.Interests.InterestRevision;
 import io.nexusd.bus.Interests.LocalInterest;
 import io.nexusd.model.Crc64;
+import io.nexusd.model.InterestMarks;
 import io.nexusd.model.SharedFilter;
-import io.nexusd.model.StoredFilter;
 import io.nexusd.model.Utf8Order;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +31,7 @@ final class Interest {
     }
 
     private boolean changed(String filter, int difference, boolean isChanged) {
-        marks += isChanged && StoredFilter.isMark(filter) ? difference : 0;
+        marks += isChanged && InterestMarks.isMark(filter) ? difference : 0;
         revision += isChanged ? 1 : 0;
         return isChanged;
     }
@@ -54,14 +54,14 @@ final class Interest {
     Map<String, Integer> counts() {
         Map<String, Integer> counts = new HashMap<>();
         subscriptionsByFilter.forEach((filter, count) -> {
-            if (!StoredFilter.isMark(filter)) {
+            if (!InterestMarks.isMark(filter)) {
                 counts.merge(SharedFilter.filterOf(filter), count, Integer::sum);
             }
         });
         return Map.copyOf(counts);
     }
 
-    /** The number of filters, without the marks of stored ones. */
+    /** The number of filters, without the marks. */
     int size() {
         return subscriptionsByFilter.size() - marks;
     }

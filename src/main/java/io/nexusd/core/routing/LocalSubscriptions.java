@@ -19,6 +19,7 @@ import io.vertx.core.Vertx;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -39,6 +40,8 @@ final class LocalSubscriptions {
     private final Map<Long, Future<Void>> scanning = new HashMap<>();
 
     private final StoredInterest stored;
+    /** By shared filter, the marks in the interest for groups that have only MQTT members here. */
+    private final Map<String, String> mqttOnlyMarks = new HashMap<>();
 
     /** Read by metrics scrapes on other threads. */
     private final AtomicInteger filters = new AtomicInteger();
@@ -161,6 +164,17 @@ final class LocalSubscriptions {
     private void changeInterest(long handle, List<String> added, List<String> removed) {
         changeInterest(added, removed);
         stored.onChanged(handle, added, removed);
+        added.forEach(this::updateMqttOnlyMark);
+        removed.forEach(this::updateMqttOnlyMark);
+    }
+
+    private void updateMqttOnlyMark(String element) {
+        Optional<String> mark = routes.groups().mqttOnlyMark(element);
+        if (mark.isPresent() && mqttOnlyMarks.put(element, mark.get()) == null) {
+            changeInterest(List.of(mark.get()), List.of());
+        } else if (mark.isEmpty() && mqttOnlyMarks.containsKey(element)) {
+            changeInterest(List.of(), List.of(mqttOnlyMarks.remove(element)));
+        }
     }
 
     private void changeInterest(List<String> added, List<String> removed) {

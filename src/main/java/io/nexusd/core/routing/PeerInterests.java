@@ -13,6 +13,7 @@ import io.nexusd.core.jobs.service.JobService;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.replay.ReplayNode;
+import io.nexusd.model.InterestMarks;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.StoredFilter;
@@ -97,7 +98,7 @@ final class PeerInterests {
                 wait -> Future.succeededFuture(new Interests.Barred(notes.gate().barredFrom(wait.filters()))));
         bus.on(Gossip.NEIGHBOURS, routes::setNeighbours);
         bus.on(Membership.PEER_INTEREST, changed -> {
-            List<String> filters = StoredFilter.withoutMarks(changed.filters());
+            List<String> filters = InterestMarks.without(changed.filters());
             if (notes.gate().isRestricted(changed.id())) {
                 announced.put(changed.id(), filters);
             }
@@ -106,6 +107,9 @@ final class PeerInterests {
                     StoredFilter.markedIn(changed.filters()).stream()
                             .filter(filter -> notes.gate().mayRead(changed.id(), filter))
                             .toList());
+            routes.setMqttOnly(
+                    changed.id(),
+                    changed.filters().stream().filter(InterestMarks::isMqttOnly).toList());
             onInterest(changed.id(), notes.gate().interest(changed.id(), filters));
         });
         bus.on(Membership.INTEREST_AWAITED, awaited -> {

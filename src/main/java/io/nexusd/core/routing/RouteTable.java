@@ -46,7 +46,7 @@ public final class RouteTable implements JobRoutes {
     /**
      * The receivers of a topic. The lists are immutable.
      *
-     * @param sharedFilters the matching shared filters; one member of each gets a message
+     * @param sharedFilters the matching shared filters with a member that may get the topic; one member of each gets a message
      * @param storing the nodes whose stored sessions may want a message
      * @param receivers the peers as receivers of a message that is neither retained nor for a group
      */
@@ -194,6 +194,16 @@ public final class RouteTable implements JobRoutes {
         invalidate(changed);
     }
 
+    /** Replaces the marks of the groups that have only MQTT members on a peer. */
+    void setMqttOnly(NodeId id, List<String> marks) {
+        List<String> after = FilterLists.ordered(marks);
+        List<String> before = groups.setMqttOnly(id, after);
+        if (!before.equals(after)) {
+            peerInterestBytes += Topic.memoryOfFilters(after) - Topic.memoryOfFilters(before);
+            cache.clear();
+        }
+    }
+
     /** Replaces the filters of the stored sessions of a node, which may have left. */
     void setStoredFilters(NodeId id, List<String> filters) {
         invalidate(storing.set(id, filters));
@@ -220,6 +230,7 @@ public final class RouteTable implements JobRoutes {
     }
 
     void removePeer(NodeId id) {
+        setMqttOnly(id, List.of());
         List<String> filters = interestByPeer.remove(id);
         if (filters != null) {
             filters.forEach(filter -> removePeerInterest(id, filter));

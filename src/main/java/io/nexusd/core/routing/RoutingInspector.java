@@ -90,7 +90,6 @@ final class RoutingInspector {
         List<String> pulled = jobs.groupsOf(topic);
         route.sharedFilters().stream()
                 .filter(text -> !pulled.contains(text))
-                .filter(text -> !routes.groups().isHiddenFromAll(text, topic) || routes.hasNode(text))
                 .forEach(text -> response.addGroups(group(text, topic, false)));
         List<String> takers = pulled.stream()
                 .filter(text -> jobs.node().members().takes(text, topic))
@@ -108,7 +107,7 @@ final class RoutingInspector {
         groups.members(text).forEach(handle -> group.addSubscriptionIds(handle.toString()));
         groups.nodes(text).forEach(id -> group.addNodes(id.value()));
         if (!isJob) {
-            groups.nextNode(text).ifPresent(id -> group.setNext(id.value()));
+            groups.nextNode(text, topic).ifPresent(id -> group.setNext(id.value()));
             groups.nextMember(text, topic)
                     .ifPresent(handle -> group.setNext(handle.toString()).setNextIsLocal(true));
         }

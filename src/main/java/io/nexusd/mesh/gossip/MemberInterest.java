@@ -1,6 +1,6 @@
 package io.nexusd.mesh.gossip;
 
-import io.nexusd.model.StoredFilter;
+import io.nexusd.model.InterestMarks;
 import java.util.List;
 
 /**
@@ -13,7 +13,7 @@ final class MemberInterest {
 
     private List<String> filters = List.of();
 
-    /** The filters without the marks of stored sessions. */
+    /** The filters without the marks. */
     private List<String> unmarked = List.of();
 
     private long hash;
@@ -106,7 +106,7 @@ final class MemberInterest {
     boolean store(List<String> newFilters, long newHash, long newRevision) {
         boolean changed = !known || !filters.equals(newFilters);
         filters = newFilters;
-        unmarked = changed ? StoredFilter.withoutMarks(newFilters) : unmarked;
+        unmarked = changed ? InterestMarks.without(newFilters) : unmarked;
         hash = newHash;
         revision = newRevision;
         known = true;

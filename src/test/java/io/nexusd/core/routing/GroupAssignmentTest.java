@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.model.NodeId;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +30,28 @@ class GroupAssignmentTest {
         groups.removeNode(FILTER, new NodeId("n"));
         assertThat(matched("a/b")).isEmpty();
         assertThat(groups.assignMember(FILTER, "a/b")).isEmpty();
-        assertThat(groups.assignNode(FILTER)).isEmpty();
+        assertThat(groups.assignNode(FILTER, "a/b")).isEmpty();
+    }
+
+    @Test
+    void shouldPassOverOnlyTheNodesThatMarkTheGroupAndOnlyForHiddenTopics() {
+        String all = "$share/g/#";
+        NodeId marking = new NodeId("marking");
+        NodeId other = new NodeId("other");
+        groups.addMember(all, 1);
+        groups.spread(all, 1);
+        groups.addNode(all, marking);
+        groups.setMqttOnly(marking, List.of(groups.mqttOnlyMark(all).orElseThrow()));
+        assertThat(matched("%$a")).isEmpty();
+        assertThat(groups.assignNode(all, "a")).contains(marking);
+
+        groups.addNode(all, other);
+        assertThat(matched("%$a")).containsExactly(all);
+        assertThat(groups.assignNode(all, "%$a")).contains(other);
+        assertThat(groups.assignNode(all, "%$a")).contains(other);
+
+        groups.addMember(all, 2);
+        assertThat(groups.mqttOnlyMark(all)).isEmpty();
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.nexusd.core.session.ResumeOptions;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SessionException.Reason;
 import io.nexusd.core.session.SubscribeOptions;
+import io.nexusd.model.InterestMarks;
 import io.nexusd.model.Settings;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
@@ -173,6 +174,10 @@ final class SubscriptionRules {
     }
 
     private static Optional<String> problemWith(String filter) {
+        if (InterestMarks.isMqttOnly(filter)) {
+            return Optional.of("filter '" + SafeText.excerpt(filter) + "' begins with '" + InterestMarks.MQTT_ONLY
+                    + "', which nodes use among themselves and no topic matches; remove the filter");
+        }
         return SharedFilter.isShared(filter)
                 ? Optional.of("filter '" + SafeText.excerpt(filter)
                         + "' begins with '$share/'; name the group in the field group")
