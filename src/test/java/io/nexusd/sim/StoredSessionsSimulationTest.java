@@ -221,6 +221,40 @@ class StoredSessionsSimulationTest {
 
     /** Both clients follow the protocol, and keep their own state through the kills. */
     @Test
+    void shouldNotStoreTheReusedIdOfARefusedPacketBeforeItsMessage() {
+        Simulation sim = mesh(1, 3).up();
+        sleep(sim, 1, "receiver");
+        MqttDevice sender = connected(sim, 0, "sender");
+        sim.run(ofSeconds(2));
+        MqttProperties needsGroup = new MqttProperties();
+        needsGroup.add(new MqttProperties.UserProperty("nexusd-require-job", "true"));
+        Fault cut = sim.cut(sim.select(0), sim.select(1));
+        sim.node(0).disk().stall();
+        // The write for the second refusal waits behind that for the first.
+        for (int id : List.of(6, 7)) {
+            sender.exchange(
+                    MqttDevice.message("nobody", "refused", 2, id)
+                            .properties(needsGroup)
+                            .build(),
+                    PUBREC);
+        }
+        sender.send(MqttDevice.message("t/a", "reuses the id", 2, 7).build());
+        sim.run(ofMillis(100));
+        sim.node(0).disk().resume();
+        sim.run(ofMillis(200));
+        assertThat(sender.packets(PUBREC)).hasSize(2);
+
+        sim.node(0).vanish();
+        cut.end();
+        sim.node(0).start();
+        sim.awaitMesh().run(ofSeconds(5));
+        resumed(sim, 0, "sender")
+                .exchange(MqttDevice.message("t/a", "reuses the id", 2, 7).build(), PUBREC);
+
+        assertReceives(sim, resumed(sim, 1, "receiver"), List.of("reuses the id"));
+    }
+
+    @Test
     void shouldDeliverQos2ExactlyOnceThroughKillsAtAnyTime() {
         Simulation sim = mesh(5, 1);
         sim.node(0).disk().setLatency(ofMillis(3));

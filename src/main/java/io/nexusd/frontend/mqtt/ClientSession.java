@@ -11,8 +11,9 @@ import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -30,8 +31,8 @@ final class ClientSession {
     private final Journal journal;
     private final ClientFilters filters = new ClientFilters(this);
     private final PacketIds packets = new PacketIds();
-    /** The ids of the client's QoS 2 packets that it has not released. */
-    private final Set<Integer> unreleased = new HashSet<>(2);
+    /** By the id of each QoS 2 packet that the client has not released, whether the id may be stored. */
+    private final Map<Integer, Boolean> unreleased = new HashMap<>(2);
 
     private final EarlierPublishes earlierPublishes = new EarlierPublishes();
     private Title epoch;
@@ -288,8 +289,19 @@ final class ClientSession {
         return journal;
     }
 
-    /** Has the present state of a QoS 2 packet of the client stored. */
+    /** Notes a QoS 2 packet of the client. Its id stays out of the journal until {@link #storeReceived}. */
+    void onReceived(int packetId) {
+        unreleased.put(packetId, false);
+    }
+
+    /** Whether the journal may write a packet id. The write for an earlier packet with that id may still be due. */
+    boolean isStorable(int packetId) {
+        return unreleased.getOrDefault(packetId, false);
+    }
+
+    /** Has the present state of a QoS 2 packet of the client stored. A stored id confirms a repetition, so its message must be safe. */
     void storeReceived(int packetId) {
+        unreleased.replace(packetId, true);
         journal.onPartChanged(SessionSource.slotOfReceived(packetId));
     }
 
@@ -401,7 +413,7 @@ final class ClientSession {
     }
 
     Set<Integer> unreleased() {
-        return unreleased;
+        return unreleased.keySet();
     }
 
     /** When the client has connected, or has left. */

@@ -127,7 +127,7 @@ final class Publishes {
             add(new Answer(id, qos, burst.messages.size(), Reason.SUCCESS, ""));
         }
         if (qos == 2) {
-            session.unreleased().add(id);
+            session.onReceived(id);
             unreleased++;
         }
         node.publisher()

@@ -147,7 +147,7 @@ final class SessionCodec {
                 nowNs + (forgivenMs + in.getExpiresInMs()) * NS_PER_MS,
                 in.hasWill() ? fromStored(in.getWill()) : null,
                 nowNs + in.getWill().getDueInMs() * NS_PER_MS);
-        session.unreleased().addAll(in.getUnreleasedList());
+        in.getUnreleasedList().forEach(session::onReceived);
         in.getUnreleasedList().forEach(session::storeReceived);
         for (Stored.Packet packet : in.getPacketsList()) {
             PacketIds.State step =

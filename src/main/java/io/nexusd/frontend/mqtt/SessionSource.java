@@ -45,7 +45,7 @@ record SessionSource(ClientSession session) implements Journal.Source {
     public Bytes part(int slot) {
         if (slot >= FIRST_RECEIVED) {
             int id = slot - FIRST_RECEIVED;
-            return session.unreleased().contains(id) ? SessionCodec.unreleased(id) : Bytes.EMPTY;
+            return session.isStorable(id) ? SessionCodec.unreleased(id) : Bytes.EMPTY;
         }
         PacketIds.Packet packet = session.packets().get(slot);
         if (packet == null) {
