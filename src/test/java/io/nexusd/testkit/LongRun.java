@@ -4,10 +4,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.junit.jupiter.api.extension.ConditionEvaluationResult;
-import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * A test class that is too slow for every build. It runs with {@code -Dnexusd.long} or {@code -Dnexusd.lab=required}, or when {@code -Dtest} or
@@ -18,13 +15,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 @ExtendWith(LongRun.Condition.class)
 public @interface LongRun {
     /** Skips the class unless it is asked for. */
-    public final class Condition implements ExecutionCondition {
-        @Override
-        public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-            return Needs.TIME
-                    .unmet(context.getRequiredTestClass().getSimpleName())
-                    .map(ConditionEvaluationResult::disabled)
-                    .orElseGet(() -> ConditionEvaluationResult.enabled("everything is asked for"));
+    public final class Condition extends NeedsCondition {
+        public Condition() {
+            super(Needs.TIME);
         }
     }
 }

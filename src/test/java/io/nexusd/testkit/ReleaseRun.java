@@ -4,10 +4,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.junit.jupiter.api.extension.ConditionEvaluationResult;
-import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * A scenario that is too slow even for {@code .ci/run}, and whose feature has other tests there. It runs with {@code -Dnexusd.long}, as in
@@ -18,15 +15,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 @ExtendWith(ReleaseRun.Condition.class)
 public @interface ReleaseRun {
     /** Skips the class or the method unless it is asked for. */
-    public final class Condition implements ExecutionCondition {
-        @Override
-        public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-            String method =
-                    context.getTestMethod().map(test -> "#" + test.getName()).orElse("");
-            return Needs.MUCH_TIME
-                    .unmet(context.getRequiredTestClass().getSimpleName() + method)
-                    .map(ConditionEvaluationResult::disabled)
-                    .orElseGet(() -> ConditionEvaluationResult.enabled("everything is asked for"));
+    public final class Condition extends NeedsCondition {
+        public Condition() {
+            super(Needs.MUCH_TIME);
         }
     }
 }
