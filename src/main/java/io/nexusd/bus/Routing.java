@@ -26,6 +26,10 @@ public final class Routing {
             to = CORE_ROUTING)
     public static final Query<Publish, Published> PUBLISH = Query.patient("routing.publish");
 
+    /** Asks for the outcome of the sources that a reply to PUBLISH has left out. The receiver of such a reply has to ask, once. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Query<Pending, Published> PENDING_OUTCOME = Query.patient("routing.pending-outcome");
+
     /**
      * Routes one accepted publish like PUBLISH, in order with it. The reply comes when every receiver has the message or will not get it,
      * or when the time has expired.
@@ -115,7 +119,8 @@ public final class Routing {
 
         /** The publisher that stands for a stream, or for the id of a client. */
         public static int of(Object stream) {
-            return stream.hashCode() | 1;
+            // Without the shift, neighbours such as "device0" and "device1" would wait for each other.
+            return (stream.hashCode() << 1) | 1;
         }
     }
 
@@ -127,6 +132,7 @@ public final class Routing {
      * @param jobs the ascending indexes of the publishes that have become jobs
      * @param copies how safe these are
      * @param repeats ascending by index
+     * @param pending present if some of several sources wait for a disk. The other components and their indexes leave these sources out
      */
     public record Published(
             List<Integer> receivers,
@@ -135,7 +141,8 @@ public final class Routing {
             List<Integer> jobs,
             Copies copies,
             List<Missed> missed,
-            List<Repeat> repeats) {
+            List<Repeat> repeats,
+            Optional<Pending> pending) {
         public Published {
             repeats = List.copyOf(repeats);
             missed = List.copyOf(missed);
@@ -145,9 +152,37 @@ public final class Routing {
             jobs = List.copyOf(jobs);
         }
 
+        /** The outcome of all sources. */
+        public Published(
+                List<Integer> receivers,
+                List<OverflowCount> overflows,
+                List<Refused> refused,
+                List<Integer> jobs,
+                Copies copies,
+                List<Missed> missed,
+                List<Repeat> repeats) {
+            this(receivers, overflows, refused, jobs, copies, missed, repeats, Optional.empty());
+        }
+
         /** An outcome without refusals and jobs. */
         public Published(List<Integer> receivers, List<OverflowCount> overflows) {
             this(receivers, overflows, List.of(), List.of(), Copies.NONE, List.of(), List.of());
+        }
+
+        /** This outcome as the reply to a request that has had further sources. */
+        public Published without(Pending others) {
+            return new Published(receivers, overflows, refused, jobs, copies, missed, repeats, Optional.of(others));
+        }
+    }
+
+    /**
+     * The sources of a request whose outcome is the reply to PENDING_OUTCOME.
+     *
+     * @param sources their ascending indexes in the request
+     */
+    public record Pending(long ticket, List<Integer> sources) {
+        public Pending {
+            sources = List.copyOf(sources);
         }
     }
 

@@ -17,10 +17,10 @@ import java.util.stream.IntStream;
 
 /**
  * Combines the messages of all unary publishes, or short reads of MQTT connections, in one turn of the event loop into one bus message. In: messages of calls. Out: PUBLISH, and
- * to each call the result for its messages. Used on one event loop.
+ * to each call the result for its messages. The router answers for the plain calls first, so that they wait for no other call's disk. Used on one event loop.
  */
 public final class PublishCoalescer {
-    private record Part(int first, int count, Promise<Published> promise) {}
+    private record Part(int count, Promise<Published> promise) {}
 
     private final Vertx vertx;
     private final Bus bus;
@@ -44,7 +44,7 @@ public final class PublishCoalescer {
         if (parts.isEmpty()) {
             vertx.runOnContext(v -> flush());
         }
-        Part part = new Part(envelopes.size(), messages.size(), Promise.promise());
+        Part part = new Part(messages.size(), Promise.promise());
         envelopes.addAll(messages);
         parts.add(part);
         sources.add(new Routing.Source(publisher, messages.size()));
@@ -70,46 +70,68 @@ public final class PublishCoalescer {
         sources.clear();
         parts = new ArrayList<>();
         envelopes = new ArrayList<>();
-        bus.request(Routing.PUBLISH, publish)
-                .onSuccess(published -> sent.forEach(part -> part.promise().complete(of(part, published))))
+        answer(sent, bus.request(Routing.PUBLISH, publish));
+    }
+
+    private void answer(List<Part> sent, Future<Published> reply) {
+        reply.onSuccess(published -> complete(sent, published))
                 .onFailure(e -> sent.forEach(part -> part.promise().fail(e)));
     }
 
-    private static Published of(Part part, Published published) {
-        int end = part.first() + part.count();
+    private void complete(List<Part> sent, Published published) {
+        List<Integer> pending = published.pending().map(Routing.Pending::sources).orElse(List.of());
+        published
+                .pending()
+                .ifPresent(others ->
+                        answer(pending.stream().map(sent::get).toList(), bus.request(Routing.PENDING_OUTCOME, others)));
+        int first = 0;
+        int skipped = 0;
+        for (int i = 0; i < sent.size(); i++) {
+            if (skipped < pending.size() && pending.get(skipped) == i) {
+                skipped++;
+            } else {
+                Part part = sent.get(i);
+                part.promise().complete(of(first, part.count(), published));
+                first += part.count();
+            }
+        }
+    }
+
+    private static Published of(int first, int count, Published published) {
+        int end = first + count;
         List<OverflowCount> full = published.overflows().isEmpty()
                 ? List.of()
                 : published.overflows().stream()
-                        .filter(at -> at.index() >= part.first() && at.index() < end)
+                        .filter(at -> at.index() >= first && at.index() < end)
                         .map(at ->
-                                new OverflowCount(at.index() - part.first(), at.dropped(), at.blocked(), at.waiting()))
+                                new OverflowCount(at.index() - first, at.dropped(), at.blocked(), at.waiting()))
                         .toList();
         List<Routing.Refused> refused = published.refused().isEmpty()
                 ? List.of()
                 : published.refused().stream()
-                        .filter(at -> at.index() >= part.first() && at.index() < end)
-                        .map(at -> new Routing.Refused(at.index() - part.first(), at.reason(), at.cause()))
+                        .filter(at -> at.index() >= first && at.index() < end)
+                        .map(at -> new Routing.Refused(at.index() - first, at.reason(), at.cause()))
                         .toList();
         List<Integer> jobs = published.jobs().isEmpty()
                 ? List.of()
-                : IntStream.range(0, part.count())
-                        .filter(at -> Collections.binarySearch(published.jobs(), part.first() + at) >= 0)
+                : IntStream.range(0, count)
+                        .filter(at -> Collections.binarySearch(published.jobs(), first + at) >= 0)
                         .boxed()
                         .toList();
         List<Routing.Missed> missed = published.missed().isEmpty()
                 ? List.of()
                 : published.missed().stream()
-                        .filter(at -> at.index() >= part.first() && at.index() < end)
-                        .map(at -> new Routing.Missed(at.index() - part.first(), at.group()))
+                        .filter(at -> at.index() >= first && at.index() < end)
+                        .map(at -> new Routing.Missed(at.index() - first, at.group()))
                         .toList();
         List<Routing.Repeat> repeats = published.repeats().isEmpty()
                 ? List.of()
                 : published.repeats().stream()
-                        .filter(one -> one.index() >= part.first() && one.index() < end)
-                        .map(one -> new Routing.Repeat(one.index() - part.first(), one.messageId(), one.isDuplicate()))
+                        .filter(one -> one.index() >= first && one.index() < end)
+                        .map(one -> new Routing.Repeat(one.index() - first, one.messageId(), one.isDuplicate()))
                         .toList();
         return new Published(
-                published.receivers().subList(part.first(), end),
+                published.receivers().subList(first, end),
                 full,
                 refused,
                 jobs,

@@ -283,11 +283,19 @@ public final class RouterVerticle extends VerticleBase {
     }
 
     private void listenToMessages() {
-        bus.answer(Routing.PUBLISH, publish -> gate.pass(() -> onPublish(publish)));
+        JoinedPublishes joined = new JoinedPublishes(this::awaitsDisk, held::holds, this::onPublish);
+        bus.answer(Routing.PUBLISH, publish -> gate.pass(() -> joined.route(publish)));
+        bus.answer(Routing.PENDING_OUTCOME, joined::take);
         bus.answer(Routing.PUBLISH_CONFIRMED, publish -> gate.pass(() -> onPublishConfirmed(publish)));
         bus.answer(Routing.PEER_MESSAGES, this::onPeerMessages);
         bus.on(Links.ISOLATION, dispatch::onIsolation);
         bus.on(Routing.REDELIVER, redeliver -> redeliver(redeliver.messages()));
+    }
+
+    private boolean awaitsDisk(Envelope message) {
+        return message.retain()
+                || jobs.node().admissions().isCollected(message.topic())
+                || subscriptions.stored().mayStore(message);
     }
 
     private long waitingBytes(long configuredBytes) {

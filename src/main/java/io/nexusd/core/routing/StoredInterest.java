@@ -1,6 +1,8 @@
 package io.nexusd.core.routing;
 
 import io.nexusd.core.roaming.SessionRoutes;
+import io.nexusd.core.roaming.StoredPromise;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.StoredFilter;
 import java.util.HashMap;
@@ -49,6 +51,23 @@ final class StoredInterest implements SessionRoutes {
 
     private void changeMarks(List<String> added, List<String> removed) {
         changeInterest.accept(StoredFilter.marksOf(added), StoredFilter.marksOf(removed));
+    }
+
+    /** Whether the confirmation of a publish may wait for a stored session, on this node or another. */
+    boolean mayStore(Envelope message) {
+        if (keyByHandle.isEmpty() && routes.storedFilterBytes() == 0) {
+            return false;
+        }
+        RouteTable.Route route = routes.route(message.topic());
+        if (!route.storing().isEmpty() && StoredPromise.covers(message)) {
+            return true;
+        }
+        for (Long handle : route.subscriptions()) {
+            if (keyByHandle.containsKey(handle)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
