@@ -1,11 +1,10 @@
 package io.nexusd.bridge.route;
 
+import static io.nexusd.bridge.route.ScriptedDaemon.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.nexusd.bridge.config.BridgeConfigLoader;
 import io.nexusd.bridge.engine.Engine;
 import io.nexusd.bridge.engine.EngineException;
 import io.nexusd.bridge.engine.InboundRecord;
@@ -13,7 +12,6 @@ import io.nexusd.bridge.engine.OutboundRecord;
 import io.nexusd.bridge.engine.Sink;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.engine.Table;
-import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import io.nexusd.bridge.route.RouteStatus.Phase;
 import io.nexusd.proto.sidecar.Message;
@@ -21,21 +19,16 @@ import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.proto.sidecar.RestoreRequest;
 import io.nexusd.proto.sidecar.RestoreResponse;
 import io.nexusd.proto.sidecar.RetainedVersion;
-import io.nexusd.proto.sidecar.SubscriptionInfo;
 import io.nexusd.transport.grpc.GrpcFrames;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,11 +42,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A retained route whose write on one topic is delayed, while another program writes the same key. */
 class RetainedRouteTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String TOPIC = "a/door";
     private static final int FRAME_HEADER = 5;
 
-    private final Vertx vertx = Vertx.vertx();
+    private final ScriptedDaemon daemon = new ScriptedDaemon(this::serve);
     private final List<InboundRecord> records = new CopyOnWriteArrayList<>();
     private final AtomicInteger failedWrites = new AtomicInteger();
     private volatile boolean isWritable = true;
@@ -122,28 +114,13 @@ class RetainedRouteTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        int port = vertx.createHttpServer()
-                .requestHandler(this::serve)
-                .listen(0, "127.0.0.1")
-                .await()
-                .actualPort();
-        Path file = Files.writeString(directory.resolve("bridge.yaml"), """
-                daemon.addresses: 127.0.0.1:%1$d
-                engines.nats.servers: 127.0.0.1:%1$d
-                routes.route: {direction: retained, topics: [{from: "a/#", to: b}]}
-                """.formatted(port));
-        BridgeSettings bridge = BridgeConfigLoader.load(file.toString(), Map.of(), directory)
-                .config()
-                .orElseThrow()
-                .settings();
-        route = new RetainedRoute(bridge, bridge.routes().get("route"), engine);
+        route = daemon.startRoute("retained", engine, directory);
         until(() -> route.status().phase() == Phase.RUNNING);
     }
 
     @AfterEach
     void stop() {
-        route.close(Duration.ZERO).toCompletableFuture().join();
-        vertx.close().await();
+        daemon.close();
     }
 
     @ParameterizedTest
@@ -223,9 +200,7 @@ class RetainedRouteTest {
             call.body().onSuccess(request -> out.end(GrpcFrames.frame(restore(request))));
         } else if (call.path().endsWith("/Subscribe")) {
             subscriber = out;
-            out.write(GrpcFrames.frame(MessageEvent.newBuilder()
-                    .setSubscriptionInfo(SubscriptionInfo.newBuilder().setSubscriptionId("sub"))
-                    .build()));
+            ScriptedDaemon.confirmSubscription(out);
             if (retained != null && !retained.getPayload().isEmpty()) {
                 out.write(GrpcFrames.frame(
                         MessageEvent.newBuilder().setRetainedMessage(retained).build()));
@@ -246,9 +221,5 @@ class RetainedRouteTest {
         } catch (InvalidProtocolBufferException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static void until(Callable<Boolean> condition) {
-        await().atMost(PATIENCE).until(condition);
     }
 }

@@ -1,9 +1,8 @@
 package io.nexusd.bridge.route;
 
+import static io.nexusd.bridge.route.ScriptedDaemon.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.nexusd.bridge.config.BridgeConfigLoader;
 import io.nexusd.bridge.engine.Engine;
 import io.nexusd.bridge.engine.EngineException;
 import io.nexusd.bridge.engine.InboundRecord;
@@ -11,25 +10,17 @@ import io.nexusd.bridge.engine.OutboundRecord;
 import io.nexusd.bridge.engine.Sink;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.engine.Table;
-import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import io.nexusd.bridge.route.RouteStatus.Phase;
 import io.nexusd.proto.sidecar.ListDurablesResponse;
-import io.nexusd.proto.sidecar.MessageEvent;
-import io.nexusd.proto.sidecar.SubscriptionInfo;
 import io.nexusd.transport.grpc.GrpcFrames;
-import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.grpc.common.GrpcStatus;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,10 +30,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Routes whose subscriptions a scripted daemon refuses or ends. */
 class RouteSubscriptionsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String REFUSAL = "this node has no room for a subscription";
 
-    private final Vertx vertx = Vertx.vertx();
+    private final ScriptedDaemon daemon = new ScriptedDaemon(this::serve);
     private final AtomicInteger subscriptions = new AtomicInteger();
     private final AtomicInteger sinks = new AtomicInteger();
     private final AtomicInteger refusals = new AtomicInteger();
@@ -102,8 +92,7 @@ class RouteSubscriptionsTest {
 
     @AfterEach
     void stop() {
-        route.close(Duration.ZERO).toCompletableFuture().join();
-        vertx.close().await();
+        daemon.close();
     }
 
     @Test
@@ -150,24 +139,7 @@ class RouteSubscriptionsTest {
     }
 
     private void start(String direction) throws IOException {
-        int port = vertx.createHttpServer()
-                .requestHandler(this::serve)
-                .listen(0, "127.0.0.1")
-                .await()
-                .actualPort();
-        Path file = Files.writeString(directory.resolve("bridge.yaml"), """
-                daemon.addresses: 127.0.0.1:%1$d
-                engines.nats.servers: 127.0.0.1:%1$d
-                routes.route: {direction: %2$s, topics: [{from: "a/#", to: b}]}
-                """.formatted(port, direction));
-        BridgeSettings bridge = BridgeConfigLoader.load(file.toString(), Map.of(), directory)
-                .config()
-                .orElseThrow()
-                .settings();
-        RouteSettings settings = bridge.routes().get("route");
-        route = direction.equals("sink")
-                ? new SinkRoute(bridge, settings, engine)
-                : new RetainedRoute(bridge, settings, engine);
+        route = daemon.startRoute(direction, engine, directory);
     }
 
     private void serve(HttpServerRequest call) {
@@ -189,9 +161,7 @@ class RouteSubscriptionsTest {
         } else {
             subscriber = out;
             subscriptions.incrementAndGet();
-            out.write(GrpcFrames.frame(MessageEvent.newBuilder()
-                    .setSubscriptionInfo(SubscriptionInfo.newBuilder().setSubscriptionId("sub"))
-                    .build()));
+            ScriptedDaemon.confirmSubscription(out);
         }
     }
 
@@ -199,9 +169,5 @@ class RouteSubscriptionsTest {
         out.putTrailer("grpc-status", String.valueOf(status.code))
                 .putTrailer("grpc-message", text)
                 .end();
-    }
-
-    private static void until(Callable<Boolean> condition) {
-        await().atMost(PATIENCE).until(condition);
     }
 }
