@@ -144,7 +144,8 @@ public final class JobStore {
         Job job = table.add(copy, segments.onAdmitted(place), place.slot(), entry == Entry.UNCERTAIN);
         job.isSurplus = isSurplus;
         job.mayHaveTwin = entry == Entry.REPEATED;
-        if (!isSurplus) {
+        // A worker may have the twin, so the next owner has to ask about this job too.
+        if (!isSurplus || job.mayHaveTwin) {
             offer(job);
         }
         if (entry != Entry.UNWRITTEN && entry != Entry.REPEATED) {
@@ -169,7 +170,7 @@ public final class JobStore {
 
     /** Gives an unconfirmed job to the workers. */
     public void confirm(Job job) {
-        if (job.mayHaveTwin) {
+        if (job.mayHaveTwin && job.owned.isOwned) {
             segments.inquire();
             table.move(job, Transition.CONFIRM, State.UNCERTAIN, null, 0);
         } else {

@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TwinsTest extends JobFixture {
     private Job admit(JobCopy copy, JobStore.Entry entry, Fact fact) {
@@ -47,6 +48,21 @@ class TwinsTest extends JobFixture {
 
         assertThat(replication.twins().isDone(job.id)).isTrue();
         assertThat(replication.twins().isDone(other.id)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLeaveTheInquiryAboutARepeatedJobToTheNextOwner(boolean isSurplus) {
+        Job job = store.admit(job(), JobStore.Entry.REPEATED, isSurplus);
+        store.writeRow(job);
+        disown(job, server("next"));
+
+        store.confirm(job);
+
+        assertThat(store.get(job.id)).isNull();
+        assertThat(job.place().segment().wasOffered(job.slot))
+                .as("the next owner asks the workers only about offered jobs")
+                .isTrue();
     }
 
     @Test
