@@ -21,14 +21,19 @@ final class DerivedDefaults {
     private DerivedDefaults() {}
 
     /** Returns the values with these defaults. Values that lack a key belong to an invalid configuration, and stay as they are. */
-    static Values addTo(Values values, DefaultDirectory directory) {
+    static Values addTo(Values values, Layers layers, DefaultDirectory directory) {
         if (!values.isComplete()) {
             return values;
         }
         Map<Key<?>, Value<?>> byKey = new HashMap<>(values.byKey());
-        if (isMeantForNetwork(values)) {
+        // Other software sets CLUSTER_ID and POD_IP too, so they do not say that the operator wants a mesh.
+        Value<String> advertised = layers.ownValue(Keys.NODE_ADVERTISE).orElse(new Value<>("", "", Layers.DEFAULT));
+        if (layers.ownValue(Keys.CLUSTER_ID).isPresent() || namesAnotherHost(values, advertised.value())) {
             derive(byKey, Keys.MESH_BIND, ALL_ADDRESSES);
             derive(byKey, DiscoveryKeys.MULTICAST_INTERFACE, Settings.Multicast.ALL_INTERFACES);
+        } else if (!isSet(byKey.get(Keys.MESH_BIND))) {
+            // A private node does not listen at POD_IP, so the nodes of its host could not dial it there.
+            byKey.put(Keys.NODE_ADVERTISE, advertised);
         }
         derive(byKey, MqttKeys.BIND, values.get(Keys.APP_BIND));
         if (!isSet(byKey.get(DataKeys.DIR))) {
@@ -42,11 +47,9 @@ final class DerivedDefaults {
         return new Values(values.keys(), byKey);
     }
 
-    /** Whether the operator has named the mesh, or something of it that lies beyond this host. */
-    private static boolean isMeantForNetwork(Values values) {
-        String advertised = values.get(Keys.NODE_ADVERTISE);
-        return isSet(values.byKey().get(Keys.CLUSTER_ID))
-                || !(advertised.isEmpty() || IpAddress.isLoopback(advertised))
+    /** Whether the operator has named something of the mesh that lies beyond this host. */
+    private static boolean namesAnotherHost(Values values, String advertised) {
+        return !(advertised.isEmpty() || IpAddress.isLoopback(advertised))
                 || !values.get(DiscoveryKeys.PEERS_STATIC).stream()
                         .map(Endpoint::host)
                         .allMatch(IpAddress::isLoopback)

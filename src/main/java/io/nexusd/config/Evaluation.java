@@ -88,7 +88,9 @@ public final class Evaluation {
                     .ifPresent(peers -> byKey.put(DiscoveryKeys.PEERS_STATIC, peers));
         }
         return DerivedDefaults.addTo(
-                new Values(Keys.TABLE, byKey), new DefaultDirectory(sources.environment(), DefaultDirectory.MOUNTS));
+                new Values(Keys.TABLE, byKey),
+                layers,
+                new DefaultDirectory(sources.environment(), DefaultDirectory.MOUNTS));
     }
 
     /** Derives peers.static from the variables of a StatefulSet, unless a source with higher precedence sets the key. */

@@ -37,6 +37,36 @@ class DerivedDefaultsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"CLUSTER_ID, kafka", "POD_IP, 192.0.2.1"})
+    void shouldStayPrivateWithAVariableThatOtherSoftwareSets(String variable, String value) {
+        Settings settings = settings(Map.of(variable, value));
+
+        assertThat(settings.mesh().bind()).isEqualTo("127.0.0.1");
+        assertThat(settings.discovery().multicast().isOnHostOnly()).isTrue();
+        assertThat(settings.node().advertise()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "nexusd.yaml, 'cluster.id: other',        0.0.0.0,   192.0.2.1",
+        "nexusd.yaml, 'node.advertise: 192.0.2.2', 0.0.0.0,   192.0.2.1",
+        "nexusd.yaml, 'peers.dns: headless:5671', 0.0.0.0,   192.0.2.1",
+        "nexusd.yaml, 'mesh.bind: 0.0.0.0',       0.0.0.0,   192.0.2.1",
+        "CLUSTER_ID,  other,                      0.0.0.0,   192.0.2.1",
+        "nexusd.yaml, 'node.advertise: 127.0.0.2', 127.0.0.1, 127.0.0.2"
+    })
+    void shouldLetOnlyItsOwnSettingsOpenTheMesh(String file, String text, String mesh, String advertised)
+            throws IOException {
+        Files.writeString(dir.resolve(file), text);
+
+        Settings settings = settings(Map.of("CLUSTER_ID", "shop", "POD_IP", "192.0.2.1"), "--config=" + dir);
+
+        assertThat(settings.mesh().bind()).isEqualTo(mesh);
+        assertThat(settings.node().advertise()).isEqualTo(advertised);
+        assertThat(settings.cluster().id()).isEqualTo("shop");
+    }
+
+    @ParameterizedTest
     @CsvSource({"loopback, 127.0.0.1, true", "lo, 127.0.0.1, true", "lo0, 127.0.0.1, true", "eth0, 0.0.0.0, false"})
     void shouldStayPrivateWithBeaconsOnTheLoopbackInterface(String name, String mesh, boolean isOnHostOnly) {
         Settings settings = settings(Map.of("NEXUSD_DISCOVERY_MULTICAST_INTERFACE", name));

@@ -61,7 +61,7 @@ public final class Host {
         return remember(TestDaemon.builder(lab.name() + name())
                 .prefix(inside())
                 .reachedAt(address, 5672 + FORWARDED, 9090 + FORWARDED)
-                .environment("CLUSTER_ID", "default")
+                .environment("NEXUSD_CLUSTER", "default")
                 .start());
     }
 
@@ -72,7 +72,8 @@ public final class Host {
 
     /** Starts a daemon with defaults except for its listeners and a cluster id: it determines its address and interfaces itself. */
     public TestDaemon startByDefault(String... arguments) {
-        return remember(unnamed(arguments).environment("CLUSTER_ID", "default").start());
+        return remember(
+                unnamed(arguments).environment("NEXUSD_CLUSTER", "default").start());
     }
 
     /** Starts a daemon like {@link #startByDefault}, but without a cluster id. */

@@ -26,6 +26,9 @@ public final class Layers {
     /** The first layers, flags and environment, were decoded by the JVM with the character set of the locale. */
     private static final int LAYERS_DECODED_BY_JVM = 2;
 
+    /** The index of the layer of the environment. */
+    private static final int ENVIRONMENT = 1;
+
     private final KeyTable keys;
     private final Map<String, String> valueFiles = new HashMap<>();
     private final Map<String, String> pathsByName = new HashMap<>();
@@ -61,6 +64,20 @@ public final class Layers {
             value(key, defaultText).ifPresent(value -> byKey.put(key, value));
         }
         return byKey;
+    }
+
+    /** Returns the value that a key has without the variables that other software may have set; empty if it is then not set, or invalid. */
+    public <T> Optional<Value<T>> ownValue(Key<T> key) {
+        for (int i = 0; i < layers.size(); i++) {
+            RawValue raw = layers.get(i).values().get(key);
+            if (raw != null && !(i == ENVIRONMENT && raw.sharedName())) {
+                return key.type()
+                        .parse(raw.text().strip())
+                        .value()
+                        .map(value -> new Value<>(value, key.type().text(value), raw.source()));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Whether one of the first layers sets a key. */
