@@ -54,7 +54,7 @@ final class ProviderKeys {
 
     /** The fetches from one provider. */
     private static final class Source {
-        private final JWKSetSource<SecurityContext> direct;
+        private final ProviderClient direct;
         private final JWKSetSource<SecurityContext> limited;
         private Future<Void> fetch = Future.succeededFuture();
         private long timer = -1;
@@ -122,10 +122,13 @@ final class ProviderKeys {
         return source.fetch;
     }
 
-    /** Fetches no more. */
+    /** Fetches no more, and closes the HTTP client. */
     void stop() {
         if (source != null) {
-            vertx.cancelTimer(source.timer);
+            Source stopped = source;
+            vertx.cancelTimer(stopped.timer);
+            // A fetch in progress may still create the client.
+            stopped.fetch.onComplete(_ -> stopped.direct.close());
             source = null;
         }
     }
