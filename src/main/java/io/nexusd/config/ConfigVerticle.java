@@ -324,8 +324,7 @@ public final class ConfigVerticle extends VerticleBase {
         List<Problem> problems = new ArrayList<>();
         result.config().ifPresent(next -> {
             otherPrincipal(inForce, next).ifPresent(problems::add);
-            MeshDeparture.problem(inForce, next).ifPresent(problems::add);
-            problems.addAll(LostProtection.problems(inForce, next));
+            problems.addAll(MissingLines.problems(inForce, next));
         });
         return problems.isEmpty() ? result : new Evaluation.Result(Optional.empty(), problems, List.of());
     }
