@@ -42,8 +42,8 @@ public final class TableMapper {
             return new Skip<>(Skipped.FILTER);
         }
         Map<String, String> headers = new LinkedHashMap<>(record.headers());
-        // A record without a time is older than all others.
-        long publishedMs = Math.max(1, number(headers.remove(BridgeHeaders.TIME), record.timestampMs()));
+        headers.remove(BridgeHeaders.TIME);
+        long publishedMs = publishedMs(record);
         long expiresMs = number(headers.remove(BridgeHeaders.EXPIRES), Long.MAX_VALUE);
         if (expiresMs <= Math.max(nowMs, publishedMs)) {
             return new Skip<>(Skipped.EXPIRED);
@@ -67,6 +67,11 @@ public final class TableMapper {
                         source == null ? "" : source,
                         id == null ? idOf(record) : id,
                         record.payload().length == 0)));
+    }
+
+    /** Returns the time of the version of a record. A record without a time is older than all others. */
+    public static long publishedMs(InboundRecord record) {
+        return Math.max(1, number(record.headers().get(BridgeHeaders.TIME), record.timestampMs()));
     }
 
     /** The position, without the beginning of a name that is too long for an id. */

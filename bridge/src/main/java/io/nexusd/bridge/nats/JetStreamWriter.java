@@ -17,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Publishes records to JetStream in order, and matches the answers of the server by a number in their subject. The client library can do this
@@ -36,7 +38,7 @@ final class JetStreamWriter {
     }
 
     private static final class Write {
-        private final CompletableFuture<Void> stored = new CompletableFuture<>();
+        private final CompletableFuture<Long> stored = new CompletableFuture<>();
         private String subject;
         private Headers headers;
         private byte[] payload;
@@ -49,6 +51,7 @@ final class JetStreamWriter {
     }
 
     private static final int DECIMAL = 10;
+    private static final Pattern SEQUENCE = Pattern.compile("\"seq\": ?(\\d+)");
     /** In a cluster, a later answer can mean that the leader is gone. Its successor must not get the next records first. */
     private static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(2);
     /** Records for a leader that is gone are never answered. */
@@ -94,10 +97,10 @@ final class JetStreamWriter {
      * Writes a record.
      *
      * @param isDoubtful whether the next record has to wait for the answer to this one
-     * @return completes on a thread of the connection when the record is stored; fails with a {@link JetStreamApiException} if the stream refuses
-     *     the record, and with an {@link IOException} if the writer has ended, or there is no stream
+     * @return completes on a thread of the connection with the sequence of the stored record; fails with a {@link JetStreamApiException} if the
+     *     stream refuses the record, and with an {@link IOException} if the writer has ended, or there is no stream
      */
-    synchronized CompletionStage<Void> write(String subject, Headers headers, byte[] payload, boolean isDoubtful) {
+    synchronized CompletionStage<Long> write(String subject, Headers headers, byte[] payload, boolean isDoubtful) {
         if (end != null) {
             return CompletableFuture.failedFuture(end);
         }
@@ -156,8 +159,7 @@ final class JetStreamWriter {
         openBytes -= write.bytes();
         isInDoubt &= !write.isDoubtful;
         try {
-            check(answer);
-            write.stored.complete(null);
+            write.stored.complete(sequenceOf(answer));
         } catch (IOException | JetStreamApiException e) {
             write.stored.completeExceptionally(e);
             if (isFinal.test(e)) {
@@ -167,17 +169,20 @@ final class JetStreamWriter {
         send();
     }
 
-    private static void check(Message answer) throws IOException, JetStreamApiException {
+    private static long sequenceOf(Message answer) throws IOException, JetStreamApiException {
         if (answer.isStatusMessage()) {
             throw new IOException("no stream has this subject, or it has no leader ("
                     + answer.getStatus().getMessageWithCode() + ")");
         }
         String text = new String(answer.getData(), StandardCharsets.ISO_8859_1);
-        if (!text.startsWith("{\"stream\":\"") || text.contains("\"error\"")) {
-            var _ = new PublishAck(answer);
-        } else if (text.contains("\"seq\":0,")) {
+        Matcher sequence = SEQUENCE.matcher(text);
+        if (!text.startsWith("{\"stream\":\"") || text.contains("\"error\"") || !sequence.find()) {
+            return new PublishAck(answer).getSeqno();
+        }
+        if (text.contains("\"seq\":0,")) {
             throw new SpentIdException();
         }
+        return Long.parseLong(text, sequence.start(1), sequence.end(1), DECIMAL);
     }
 
     private synchronized void watch() {

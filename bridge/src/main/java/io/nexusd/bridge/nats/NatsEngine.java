@@ -8,6 +8,7 @@ import io.nexusd.bridge.engine.OutboundRecord;
 import io.nexusd.bridge.engine.Sink;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.engine.Table;
+import io.nexusd.bridge.model.BridgeSettings.Direction;
 import io.nexusd.bridge.model.BridgeSettings.EngineSettings;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import java.io.IOException;
@@ -19,6 +20,7 @@ public final class NatsEngine implements Engine {
     private final NatsConnections connections;
     private final NatsConsumers.Memory memory = new NatsConsumers.Memory();
     private final RecordIds ids = new RecordIds();
+    private final BucketRevisions revisions = new BucketRevisions();
 
     public NatsEngine(EngineSettings settings) {
         connections = new NatsConnections(settings);
@@ -29,7 +31,8 @@ public final class NatsEngine implements Engine {
         return new NatsSink(
                 connections.open("nexusd-bridge " + route.name()),
                 ids,
-                route.deadLetter().isEmpty());
+                route.deadLetter().isEmpty(),
+                route.direction() == Direction.RETAINED ? Optional.of(revisions) : Optional.empty());
     }
 
     @Override
@@ -46,7 +49,7 @@ public final class NatsEngine implements Engine {
     public Table openTable(RouteSettings route) throws EngineException {
         Connection connection = connections.openForReading("nexusd-bridge " + route.name());
         try {
-            return new NatsTable(connection, route);
+            return new NatsTable(connection, route, revisions);
         } catch (IOException | JetStreamApiException | EngineException | RuntimeException e) {
             throw closed(connection, e);
         }

@@ -11,6 +11,7 @@ import io.nexusd.bridge.mapping.BridgeHeaders;
 import io.nexusd.bridge.mapping.RecordHeaders;
 import io.nexusd.bridge.mapping.Subjects;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -33,19 +34,26 @@ final class NatsSink implements Sink {
     private final boolean endsAtRefusal;
     private final JetStreamWriter writer;
     private final StreamRoom room;
+    private final Optional<BucketWriter> bucket;
     private boolean hasRefused;
 
     /**
      * Creates a sink. It owns the connection.
      *
      * @param endsAtRefusal whether a refused record is written again later, so that none may pass it
+     * @param revisions those of the bucket, if the route reads what it writes to
      */
-    NatsSink(Connection connection, RecordIds ids, boolean endsAtRefusal) {
+    NatsSink(Connection connection, RecordIds ids, boolean endsAtRefusal, Optional<BucketRevisions> revisions) {
         this.connection = connection;
         this.ids = ids;
         this.endsAtRefusal = endsAtRefusal;
-        writer = new JetStreamWriter(connection, failure -> endsAtRefusal || !isRefusal(failure));
+        writer = new JetStreamWriter(connection, this::isFinal);
         room = new StreamRoom(connection, writer);
+        bucket = revisions.map(known -> new BucketWriter(known, this::isFinal));
+    }
+
+    private boolean isFinal(Throwable failure) {
+        return !BucketWriter.isConflict(failure) && (endsAtRefusal || !isRefusal(failure));
     }
 
     @Override
@@ -54,7 +62,8 @@ final class NatsSink implements Sink {
             return CompletableFuture.failedFuture(new EngineException("an earlier record was refused"));
         }
         byte[] payload = record.payload() == null ? NOTHING : record.payload();
-        NatsHeaders headers = headers(record);
+        // No sequence is longer than this one.
+        NatsHeaders headers = bucket.isPresent() ? headers(record, Long.MAX_VALUE) : headers(record);
         int size = payload.length + headers.serializedLength();
         try {
             check(record.target(), size);
@@ -63,7 +72,14 @@ final class NatsSink implements Sink {
             return CompletableFuture.failedFuture(e);
         }
         boolean isDoubtful = !room.take(record.target(), size);
-        return writer.write(record.target(), headers, payload, isDoubtful).exceptionally(failure -> {
+        String subject = record.target();
+        CompletionStage<?> stored = bucket.isPresent()
+                ? bucket.get()
+                        .write(
+                                record,
+                                replaced -> writer.write(subject, headers(record, replaced), payload, isDoubtful))
+                : writer.write(subject, headers, payload, isDoubtful);
+        return stored.exceptionally(failure -> {
             if (failure instanceof JetStreamWriter.SpentIdException || failure instanceof JetStreamApiException) {
                 // A replicated stream can keep the id of a record that it has not stored, and would leave out the next
                 // attempt.
@@ -71,6 +87,12 @@ final class NatsSink implements Sink {
             }
             throw new CompletionException(translated(record, failure));
         });
+    }
+
+    private NatsHeaders headers(OutboundRecord record, long replacedSequence) {
+        NatsHeaders headers = headers(record);
+        headers.append(NatsJetStreamConstants.EXPECTED_LAST_SUB_SEQ_HDR, String.valueOf(replacedSequence));
+        return headers;
     }
 
     private NatsHeaders headers(OutboundRecord record) {

@@ -15,8 +15,11 @@ import io.nats.client.api.StreamState;
 import io.nexusd.bridge.engine.EngineException;
 import io.nexusd.bridge.engine.InboundRecord;
 import io.nexusd.bridge.engine.Table;
+import io.nexusd.bridge.mapping.BridgeHeaders;
 import io.nexusd.bridge.mapping.Subjects;
+import io.nexusd.bridge.mapping.TableMapper;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.nats.BucketRevisions.Revision;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +43,7 @@ final class NatsTable implements Table {
     private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final Connection connection;
+    private final BucketRevisions revisions;
     /** What the subjects of the bucket have before the key. */
     private final String prefix;
 
@@ -52,8 +56,11 @@ final class NatsTable implements Table {
     private long delivery;
     private boolean loaded;
 
-    NatsTable(Connection connection, RouteSettings route) throws IOException, JetStreamApiException, EngineException {
+    NatsTable(Connection connection, RouteSettings route, BucketRevisions revisions)
+            throws IOException, JetStreamApiException, EngineException {
         this.connection = connection;
+        this.revisions = revisions;
+        revisions.restart();
         prefix = route.table().substring(0, route.table().indexOf('{'));
         bucket = prefix.substring(Subjects.BUCKETS.length(), prefix.length() - 1);
         String subjects = prefix + ">";
@@ -151,11 +158,14 @@ final class NatsTable implements Table {
         if (isDeleted) {
             headers.data().remove(OPERATION);
         }
-        return NatsSource.inbound(
+        InboundRecord record = NatsSource.inbound(
                 message,
                 Subjects.topicOf(message.getSubject().substring(prefix.length())),
                 isDeleted ? new byte[0] : message.getData(),
                 headers.data());
+        String id = record.headers().getOrDefault(BridgeHeaders.ID, "");
+        revisions.read(record.name(), new Revision(record.offset(), TableMapper.publishedMs(record), id));
+        return record;
     }
 
     @Override
