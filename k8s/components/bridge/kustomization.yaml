@@ -6,3 +6,4 @@ resources:
   - configmap.yaml
   - service.yaml
   - deployment.yaml
+  - networkpolicy.yaml

@@ -11,6 +11,17 @@
     matchLabels:
       nexusd.io/mesh: {{ include "nexusd.mesh" . | quote }}
 {{- end }}
+{{- define "nexusd.adminRule" }}
+    - ports:
+        - protocol: TCP
+          port: admin
+      from:
+        {{- with .Values.networkPolicy.adminFrom }}
+        {{- toYaml . | nindent 8 }}
+        {{- else }}
+        {{- include "nexusd.neighbours" . | nindent 8 }}
+        {{- end }}
+{{- end }}
 {{- define "nexusd.ingress" }}
     - from:
         - podSelector:
@@ -42,15 +53,7 @@
         {{- include "nexusd.neighbours" . | nindent 8 }}
       {{- end }}
       {{- end }}
-    - ports:
-        - protocol: TCP
-          port: admin
-      from:
-        {{- with .Values.networkPolicy.adminFrom }}
-        {{- toYaml . | nindent 8 }}
-        {{- else }}
-        {{- include "nexusd.neighbours" . | nindent 8 }}
-        {{- end }}
+    {{- include "nexusd.adminRule" . }}
     {{- with .Values.networkPolicy.extraIngress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
@@ -129,4 +132,22 @@ spec:
   ingress:
     {{- include "nexusd.ingress" . }}
 {{- end }}
+{{- end }}
+{{- if and .Values.networkPolicy.enabled .Values.bridge.enabled }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ include "nexusd.fullname" . }}-bridge
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "nexusd.bridgeSelectorLabels" . | nindent 4 }}
+    {{- include "nexusd.commonLabels" . | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- include "nexusd.bridgeSelectorLabels" . | nindent 6 }}
+  policyTypes: ["Ingress"]
+  ingress:
+    {{- include "nexusd.adminRule" . }}
 {{- end }}

@@ -10,6 +10,8 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
 import io.nexusd.bridge.config.BridgeConfigLoader;
 import io.nexusd.bridge.model.BridgeSettings;
 import java.io.IOException;
@@ -59,7 +61,25 @@ class BridgeComponentTest {
         all.keySet().removeAll(base.keySet());
         assertThat(all)
                 .containsOnlyKeys(
-                        "ConfigMap nexusd-bridge-config", "Service nexusd-bridge", "Deployment nexusd-bridge");
+                        "ConfigMap nexusd-bridge-config",
+                        "Service nexusd-bridge",
+                        "Deployment nexusd-bridge",
+                        "NetworkPolicy nexusd-bridge");
+    }
+
+    @Test
+    void shouldOpenItsAdminPortToTheSameCallersAsTheDaemon() {
+        NetworkPolicyIngressRule ofDaemon = Manifests.parse(Manifests.text(KustomizationTest.BASE))
+                .the(NetworkPolicy.class)
+                .getSpec()
+                .getIngress()
+                .getLast();
+        Map<String, String> labels = pod(manifests).getMetadata().getLabels();
+        assertThat(manifests.all(NetworkPolicy.class))
+                .map(NetworkPolicy::getSpec)
+                .filteredOn(policy -> labels.equals(policy.getPodSelector().getMatchLabels()))
+                .singleElement()
+                .satisfies(policy -> assertThat(policy.getIngress()).containsExactly(ofDaemon));
     }
 
     @Test
