@@ -28,7 +28,9 @@ final class DerivedDefaults {
         Map<Key<?>, Value<?>> byKey = new HashMap<>(values.byKey());
         // Other software sets CLUSTER_ID and POD_IP too, so they do not say that the operator wants a mesh.
         Value<String> advertised = layers.ownValue(Keys.NODE_ADVERTISE).orElse(new Value<>("", "", Layers.DEFAULT));
-        if (layers.ownValue(Keys.CLUSTER_ID).isPresent() || namesAnotherHost(values, advertised.value())) {
+        boolean isBoundToHost = isSet(byKey.get(Keys.MESH_BIND)) && IpAddress.isLoopback(values.get(Keys.MESH_BIND));
+        boolean isNamed = layers.ownValue(Keys.CLUSTER_ID).isPresent();
+        if ((isNamed && !isBoundToHost) || namesAnotherHost(values, advertised.value())) {
             derive(byKey, Keys.MESH_BIND, ALL_ADDRESSES);
             derive(byKey, DiscoveryKeys.MULTICAST_INTERFACE, Settings.Multicast.ALL_INTERFACES);
         } else if (!isSet(byKey.get(Keys.MESH_BIND))) {

@@ -3,7 +3,6 @@ package io.nexusd.demo;
 import io.nexusd.model.Settings.Multicast;
 import java.io.IOException;
 import java.net.DatagramPacket;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.MulticastSocket;
@@ -12,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.UUID;
 
-/** Checks whether processes on this host can communicate by multicast. */
+/** Checks whether processes on this host can communicate by multicast on the loopback interface. */
 final class MulticastProbe {
     private static final int TIMEOUT_MS = 500;
 
@@ -24,8 +23,9 @@ final class MulticastProbe {
         try (MulticastSocket socket = new MulticastSocket(0)) {
             InetSocketAddress group =
                     new InetSocketAddress(InetAddress.getByName(Multicast.DEFAULT_GROUP), socket.getLocalPort());
-            socket.joinGroup(group, networkInterface());
-            socket.setNetworkInterface(networkInterface());
+            NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
+            socket.joinGroup(group, loopback);
+            socket.setNetworkInterface(loopback);
             socket.setSoTimeout(TIMEOUT_MS);
             socket.send(new DatagramPacket(sent, sent.length, group));
             DatagramPacket received = new DatagramPacket(new byte[sent.length], sent.length);
@@ -33,26 +33,6 @@ final class MulticastProbe {
             return Arrays.equals(received.getData(), sent) ? socket.getLocalPort() : 0;
         } catch (IOException | UnsupportedOperationException e) {
             return 0;
-        }
-    }
-
-    /** Returns the first interface that a daemon would use for multicast, or else the loopback interface. */
-    private static NetworkInterface networkInterface() throws IOException {
-        NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
-        return NetworkInterface.networkInterfaces()
-                .filter(MulticastProbe::isUsable)
-                .findFirst()
-                .orElse(loopback);
-    }
-
-    private static boolean isUsable(NetworkInterface networkInterface) {
-        try {
-            return networkInterface.isUp()
-                    && !networkInterface.isLoopback()
-                    && networkInterface.supportsMulticast()
-                    && networkInterface.inetAddresses().anyMatch(Inet4Address.class::isInstance);
-        } catch (IOException e) {
-            return false;
         }
     }
 }

@@ -36,6 +36,13 @@ class DerivedDefaultsTest {
         assertThat(settings.admin().bind()).isEqualTo("127.0.0.1");
     }
 
+    @Test
+    void shouldKeepTheBeaconsOnTheHostIfANamedMeshIsBoundToIt() {
+        Settings settings = settings(Map.of(), "--cluster=shop", "--bind=127.0.0.1");
+
+        assertThat(settings.discovery().multicast().isOnHostOnly()).isTrue();
+    }
+
     @ParameterizedTest
     @CsvSource({"CLUSTER_ID, kafka", "POD_IP, 192.0.2.1"})
     void shouldStayPrivateWithAVariableThatOtherSoftwareSets(String variable, String value) {
