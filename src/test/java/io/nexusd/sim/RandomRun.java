@@ -18,6 +18,8 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -79,6 +81,9 @@ final class RandomRun {
     private static final Set<Step> ENDS = Set.of(Step.AIMED, Step.LOSE_DISK, Step.LOSE_POWER, Step.LYING_DISK);
 
     private static final Duration LOST_SESSION_WAIT = Duration.ofMinutes(5);
+
+    private static final Pattern AWAITED_HOLDER =
+            Pattern.compile("'([^']+)' may not have stored it, because no server has a current copy");
 
     private static final int LARGE_JOB_BYTES = 64 * 1024;
 
@@ -216,12 +221,16 @@ final class RandomRun {
 
     /** Whether a publish waits for the sessions of a sidecar that has ended, whose copy a destroyed disk may have had. */
     private boolean awaitsLostSession(Publication message) {
-        return sim.daemons.values().stream().anyMatch(daemon -> daemon.diskLostNs != Timeline.OPEN)
-                && sim.nodes().stream()
-                        .filter(SimNode::isSidecar)
-                        .anyMatch(node -> String.valueOf(message.failure)
-                                .contains(
-                                        "'" + node + "' may not have stored it, because no server has a current copy"));
+        Matcher holder = AWAITED_HOLDER.matcher(String.valueOf(message.failure));
+        return holder.find()
+                && sim.daemons.values().stream().anyMatch(daemon -> daemon.diskLostNs != Timeline.OPEN)
+                && isSidecar(holder.group(1));
+    }
+
+    /** A server that knows a sidecar only from its disk has no name for it, and states its id. */
+    private boolean isSidecar(String nameOrId) {
+        return sim.nodes().stream().anyMatch(node -> node.isSidecar() && nameOrId.equals(node.toString()))
+                || sim.daemons.values().stream().anyMatch(daemon -> daemon.isSidecar && daemon.hasId(nameOrId));
     }
 
     /** Publishes through all nodes, and returns the messages that were not confirmed or have not arrived. */
