@@ -31,8 +31,9 @@ class JoinedPublishesSimulationTest {
             stored.subscribe("session/" + node);
         }
         GrpcSubscription subscriber = sim.node(1).client().subscribe("plain");
-        List<MqttDevice> devices =
-                IntStream.range(0, 4).mapToObj(i -> connected(sim, "device" + i)).toList();
+        List<MqttDevice> devices = IntStream.range(0, 4)
+                .mapToObj(i -> connected(sim, "device" + i))
+                .toList();
         List<MqttDevice> waiting = List.of(devices.get(0), devices.get(2));
         List<MqttDevice> plain = List.of(devices.get(1), devices.get(3));
         sim.run(ofSeconds(2));

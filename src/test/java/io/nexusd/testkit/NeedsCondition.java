@@ -14,7 +14,8 @@ class NeedsCondition implements ExecutionCondition {
 
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-        String method = context.getTestMethod().map(test -> "#" + test.getName()).orElse("");
+        String method =
+                context.getTestMethod().map(test -> "#" + test.getName()).orElse("");
         return needs.unmet(context.getRequiredTestClass().getSimpleName() + method)
                 .map(ConditionEvaluationResult::disabled)
                 .orElseGet(() -> ConditionEvaluationResult.enabled("everything is asked for"));

@@ -79,7 +79,8 @@ public final class PublishCoalescer {
     }
 
     private void complete(List<Part> sent, Published published) {
-        List<Integer> pending = published.pending().map(Routing.Pending::sources).orElse(List.of());
+        List<Integer> pending =
+                published.pending().map(Routing.Pending::sources).orElse(List.of());
         published
                 .pending()
                 .ifPresent(others ->
@@ -103,8 +104,7 @@ public final class PublishCoalescer {
                 ? List.of()
                 : published.overflows().stream()
                         .filter(at -> at.index() >= first && at.index() < end)
-                        .map(at ->
-                                new OverflowCount(at.index() - first, at.dropped(), at.blocked(), at.waiting()))
+                        .map(at -> new OverflowCount(at.index() - first, at.dropped(), at.blocked(), at.waiting()))
                         .toList();
         List<Routing.Refused> refused = published.refused().isEmpty()
                 ? List.of()
@@ -131,12 +131,6 @@ public final class PublishCoalescer {
                         .map(one -> new Routing.Repeat(one.index() - first, one.messageId(), one.isDuplicate()))
                         .toList();
         return new Published(
-                published.receivers().subList(first, end),
-                full,
-                refused,
-                jobs,
-                published.copies(),
-                missed,
-                repeats);
+                published.receivers().subList(first, end), full, refused, jobs, published.copies(), missed, repeats);
     }
 }

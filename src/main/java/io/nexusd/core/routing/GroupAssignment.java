@@ -59,8 +59,8 @@ public final class GroupAssignment {
     /** Adds the shared filters that match the topic, and have a member that may get it, to an empty set. */
     void match(String topic, Set<String> matched) {
         sharedFilters.match(topic, matched);
-        matched.removeIf(sharedFilter ->
-                nextMember(sharedFilter, topic).isEmpty() && nextNode(sharedFilter, topic).isEmpty());
+        matched.removeIf(sharedFilter -> nextMember(sharedFilter, topic).isEmpty()
+                && nextNode(sharedFilter, topic).isEmpty());
     }
 
     void addMember(String sharedFilter, long handle) {

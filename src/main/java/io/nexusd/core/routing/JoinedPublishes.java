@@ -54,7 +54,8 @@ final class JoinedPublishes {
         Future<Published> others = routing.apply(select(publish, waiting::get));
         return plain.map(published -> {
             outcomesByTicket.put(++lastTicket, others);
-            return published.without(new Pending(lastTicket, waiting.stream().boxed().toList()));
+            return published.without(
+                    new Pending(lastTicket, waiting.stream().boxed().toList()));
         });
     }
 

@@ -21,8 +21,8 @@ class JoinedPublishesTest {
     private static final int HELD = 9;
 
     private final List<List<String>> batches = new ArrayList<>();
-    private final JoinedPublishes joined =
-            new JoinedPublishes(message -> message.topic().startsWith("job"), publisher -> publisher == HELD, publish -> {
+    private final JoinedPublishes joined = new JoinedPublishes(
+            message -> message.topic().startsWith("job"), publisher -> publisher == HELD, publish -> {
                 batches.add(publish.envelopes().stream().map(Envelope::topic).toList());
                 return Future.succeededFuture(
                         new Published(Collections.nCopies(publish.envelopes().size(), 1), List.of()));
