@@ -174,8 +174,9 @@ final class SubscriptionRules {
     }
 
     private static Optional<String> problemWith(String filter) {
-        if (InterestMarks.isMqttOnly(filter)) {
-            return Optional.of("filter '" + SafeText.excerpt(filter) + "' begins with '" + InterestMarks.MQTT_ONLY
+        if (InterestMarks.isMark(filter)) {
+            return Optional.of("filter '" + SafeText.excerpt(filter) + "' begins with '"
+                    + filter.substring(0, filter.indexOf('/') + 1)
                     + "', which nodes use among themselves and no topic matches; remove the filter");
         }
         return SharedFilter.isShared(filter)

@@ -54,6 +54,12 @@ class SubscriptionRulesTest {
         assertRefused(subscribe("ok", filter), Reason.INVALID, rule);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"$stored/a", "$stored/#", "$mqtt-only/a"})
+    void shouldRefuseAFilterThatPeersWouldTakeForAMark(String filter) {
+        assertRefused(subscribe("ok", filter), Reason.INVALID, filter, "nodes use among themselves");
+    }
+
     @Test
     void shouldRefuseANegativeBufferSize() {
         assertRefused(options("", -1, "", List.of("a")), Reason.INVALID, "max_buffer_size", "-1");
