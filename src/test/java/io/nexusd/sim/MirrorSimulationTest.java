@@ -6,7 +6,12 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.bus.Membership;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.model.Endpoint;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Settings;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
@@ -122,6 +127,37 @@ class MirrorSimulationTest {
         }
 
         assertGets(sim, 0, numbers(0, 40));
+    }
+
+    @Test
+    void shouldNoticeTheLostDiskOfAServerThatWasRenamedWhileItRan() {
+        Simulation sim = mesh(2).up();
+        leaveSessions(sim);
+        publish(sim.node(0), 0, 50, 0);
+        // The simulation has no file to reload, so the keeper gets the news that gossip would bring.
+        SimNode holder = sim.node(0).set("node.name", "renamed");
+        NodeIdentity renamed = new NodeIdentity(
+                        new NodeId(holder.id()),
+                        "default",
+                        "renamed",
+                        new Endpoint(holder.ip(), SimNode.MESH_PORT),
+                        SimNode.APP_PORT,
+                        NodeIdentity.PROTOCOL_VERSION,
+                        "",
+                        0)
+                .withRole(Settings.Role.SERVER, true);
+        sim.node(1).daemon().withBus(bus -> {
+            bus.publish(Membership.PEER_CHANGED, renamed);
+            return null;
+        });
+        sim.run(ofSeconds(3));
+
+        sim.node(1).vanish();
+        sim.node(0).loseDisk();
+        sim.up();
+        sim.run(ofSeconds(5));
+
+        assertGets(sim, 0, numbers(0, 50));
     }
 
     @Test

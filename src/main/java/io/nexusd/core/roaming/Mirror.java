@@ -220,6 +220,14 @@ final class Mirror {
         disk.put(TABLE, id, SessionRowCodec.HEAD, Bytes.wrap(source.toByteArray()), null);
     }
 
+    /** Follows the name of the holder of a complete mirror. A new directory under that name replaces the holder's. */
+    void setHolderName(String name) {
+        if (!name.equals(holderName())) {
+            source = source.toBuilder().setNodeName(name).build();
+            markComplete();
+        }
+    }
+
     /** Deletes one session. Its messages stay until {@link #erase}, because other sessions may share them. */
     void remove(String key) {
         setHead(key, null);

@@ -408,6 +408,9 @@ final class Mirrors {
         long nowNs = peers.clock().nowNs();
         for (Kept kept : byHolder.values()) {
             kept.failed.clear();
+            if (peers.isMember(kept.mirror.holder())) {
+                kept.mirror.setHolderName(peers.name(kept.mirror.holder()));
+            }
             if (kept.isFrozen) {
                 // An earlier attempt may have failed.
                 kept.pages.load();

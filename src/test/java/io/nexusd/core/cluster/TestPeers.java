@@ -47,6 +47,11 @@ public final class TestPeers {
         return id;
     }
 
+    /** A member has reloaded its configuration with another name. */
+    public static void rename(NotePeers peers, NodeId member, String name) {
+        peers.onChanged(new NodeIdentity(member, "c", name, new Endpoint(name, 5671), 0, 2, "", 1));
+    }
+
     /** Removes a member. */
     public static void remove(NotePeers peers, NodeId member) {
         peers.onDown(member);

@@ -384,7 +384,7 @@ public final class Servers {
         return servers.map(server -> server.row.getName()).toList();
     }
 
-    /** Notes the drains, and ends the wait for missing servers. */
+    /** Notes the drains and new names, and ends the wait for missing servers. */
     void review() {
         // A process that ends during its wait has learned nothing, so the phase of the last one stays.
         StoredServer.Phase phase =
@@ -394,6 +394,12 @@ public final class Servers {
             storeOwn();
         }
         for (Server server : List.copyOf(byDirectory.values())) {
+            if (server.node != null
+                    && peers.isMember(server.node)
+                    && !server.row.getName().equals(peers.name(server.node))) {
+                server.row.setName(peers.name(server.node));
+                store(server);
+            }
             if (server.node != null
                     && peers.isDraining(server.node)
                     && server.row.getPhase() == StoredServer.Phase.RUNNING) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.ServerGreeting;
@@ -122,6 +123,26 @@ class ServersTest extends JobFixture {
         assertThat(isCurrent()).isTrue();
         assertThat(servers.mayBeStarting()).isFalse();
         assertThat(disk.rows(Table.SERVERS)).map(Row::key).containsExactly("", directory);
+    }
+
+    @Test
+    void shouldRecognizeADirectoryThatReturnsUnderAnotherName() {
+        meet("a");
+        restart();
+        meet("b", "directory of a");
+        assertThat(isCurrent()).isTrue();
+        restart();
+        assertThat(servers.awaited()).containsExactly("b");
+    }
+
+    @Test
+    void shouldNoticeTheReplacedDirectoryOfAServerThatWasRenamedWhileItRan() {
+        TestPeers.rename(peers, meet("a"), "b");
+        servers.review();
+        restart();
+        assertThat(servers.awaited()).containsExactly("b");
+        meet("b", "a new directory");
+        assertThat(isCurrent()).isTrue();
     }
 
     @Test
