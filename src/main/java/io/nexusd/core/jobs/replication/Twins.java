@@ -96,7 +96,7 @@ public final class Twins {
                 digest.getLeastSignificantBits() + fact.name().hashCode());
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return ids.table().of(IdTable.TWINS).isEmpty();
     }
 

@@ -14,13 +14,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Ends groups without workers, and failed jobs, when a time that an operator has set is up. Does no I/O. Not thread-safe. */
+/** Ends groups without workers, and failed jobs, when a time that an operator has set is up. Also ends the failed jobs whose twins are done. Does no I/O. Not thread-safe. */
 public final class JobRetention {
     /** After an outage or a restore, an operator has this time for the failed jobs that were found on disk. */
     private static final long GRACE_NS = TimeUnit.DAYS.toNanos(1);
 
     /** Choosing groups sorts the table, so several are evicted at once. */
     private static final int EVICTED_AT_ONCE = 256;
+
+    /** The facts of twins are kept by a digest, so a search computes the digest of each failed job in memory. */
+    private static final long TWIN_SEARCH_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final MeshClock clock;
     private final GroupTable groups;
@@ -34,6 +37,7 @@ public final class JobRetention {
     private long failedNs;
 
     private long lingerNs;
+    private long searchedNs;
 
     public JobRetention(MeshClock clock, GroupTable groups, JobStore store, JobEffects effects) {
         this.clock = clock;
@@ -41,11 +45,16 @@ public final class JobRetention {
         this.store = store;
         this.effects = effects;
         startedNs = clock.nowNs();
+        searchedNs = startedNs;
         changes = groups.changes().newReader();
     }
 
     /** To be called about once a second, with whether this node has a disk. */
     public void tick(JobRules rules, boolean isStored) {
+        if (clock.nowNs() - searchedNs >= TWIN_SEARCH_NS) {
+            searchedNs = clock.nowNs();
+            store.endFailedTwins();
+        }
         Set<String> keys = changes.take();
         keys.addAll(deadlines.takeDue(clock.nowNs()));
         if (failedNs != rules.failedRetentionNs() || lingerNs != rules.groupLingerNs()) {

@@ -194,6 +194,17 @@ public final class JobStore {
         return yields;
     }
 
+    /** Ends the failed jobs in memory of which another admission is done. No grant would end them. */
+    void endFailedTwins() {
+        if (!replication.twins().isEmpty()) {
+            queues().stream()
+                    .flatMap(queue -> queue.failed().stream())
+                    .filter(job -> replication.twins().isDone(job.id))
+                    .toList()
+                    .forEach(this::yieldToTwin);
+        }
+    }
+
     /** Makes the waits that begin now cover the second copy of a job that was admitted earlier. */
     public void confirmAgain(Job job) {
         replication.confirmAgain(job.owned.segment, job.slot);

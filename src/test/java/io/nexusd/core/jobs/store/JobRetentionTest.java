@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.core.jobs.context.Removal;
+import io.nexusd.core.jobs.replication.Twins;
 import io.nexusd.model.JobStatus;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -34,6 +35,20 @@ class JobRetentionTest extends JobFixture {
     void shouldKeepFailedJobsForTheirRetention() {
         admit(1, GROUP, failed());
         assertAfter(14 * DAY, () -> hasRemoved(Removal.FAILED_EXPIRED));
+    }
+
+    @Test
+    void shouldEndAFailedJobWhoseTwinIsDone() {
+        Job done = store.admit(job(GROUP, failed()), JobStore.Entry.AT_ONCE, false);
+        Job replaced = store.admit(job(GROUP, failed()), JobStore.Entry.AT_ONCE, false);
+        replication.twins().add(Twins.Fact.READMITTED, List.of(done.id, replaced.id));
+        assertThat(hasRemoved(Removal.MOVED)).isFalse();
+
+        replication.twins().add(Twins.Fact.DONE, List.of(done.id));
+        pass(MINUTE);
+
+        assertThat(hasRemoved(Removal.MOVED)).isTrue();
+        assertThat(store.queue(GROUP).failed()).containsExactly(replaced);
     }
 
     @Test
