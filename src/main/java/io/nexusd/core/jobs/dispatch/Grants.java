@@ -445,6 +445,8 @@ public final class Grants {
         Set<NodeId> concerned = new LinkedHashSet<>(
                 inquiries.keySet().stream().filter(this::awaitsShared).toList());
         store.queues().forEach(queue -> concerned.addAll(members.nodesWith(queue.group)));
+        List<String> withFailed = store.backlog().groupsWithFailed();
+        withFailed.forEach(group -> concerned.addAll(members.nodesWith(group)));
         // The first owner of a repeated job knows of its end for longer than the node of its worker.
         if (store.all().stream().anyMatch(Job::mayBeDoneElsewhere)) {
             peers.placement().jobOwners().stream().filter(peers::isReachable).forEach(concerned::add);
@@ -458,7 +460,7 @@ public final class Grants {
         audience.singly().forEach(node -> inquire(node, firstNumber));
         if (!audience.together().isEmpty()) {
             Set<String> sources = new HashSet<>();
-            if (firstOnDisk.isEmpty()) {
+            if (firstOnDisk.isEmpty() && withFailed.isEmpty()) {
                 store.all().forEach(job -> sources.add(job.id.source()));
             }
             sharedInquiry = ++lastInquiry;

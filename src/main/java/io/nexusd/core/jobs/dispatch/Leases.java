@@ -71,6 +71,9 @@ public final class Leases {
     /** The acknowledgement of a returned job may still come. */
     private final Map<Long, Lease> returned = new BoundedMap<>(REMEMBERED);
 
+    /** The last lease before the last inquiry of each node. The node may have taken over the job of any earlier lease. */
+    private final Map<NodeId, Long> inquiredAfter = new LinkedHashMap<>();
+
     private final Map<JobId, Lease> failedAt = new BoundedMap<>(REMEMBERED);
     private final Set<JobId> completed = BoundedMap.newSet(REMEMBERED);
 
@@ -215,7 +218,8 @@ public final class Leases {
             return;
         }
         Lease lease = open.remove(end.lease());
-        if (lease != null) {
+        boolean isLate = lease == null;
+        if (!isLate) {
             byJob.remove(lease.job());
             lease.worker().onLeaseEnded(lease.bytes());
         } else {
@@ -234,6 +238,9 @@ public final class Leases {
                 failures.put(lease.job(), outcome);
             }
         } else {
+            if (isLate) {
+                addInquirers(lease);
+            }
             // Without its result, the end of a tracked job must not reach an owner.
             if (lease.isTracked()) {
                 ends.addRecent(outcome);
@@ -320,6 +327,15 @@ public final class Leases {
         }
     }
 
+    /** Does for a returned lease what {@link #holding} does for the open ones. */
+    private void addInquirers(Lease lease) {
+        inquiredAfter.forEach((node, lastLease) -> {
+            if (lastLease >= lease.id() && isRunning(node)) {
+                addOwner(lease, node);
+            }
+        });
+    }
+
     /** Sends the collected reports. */
     public void flush() {
         reports.forEach((owner, outcomes) -> {
@@ -367,6 +383,8 @@ public final class Leases {
     /** Answers an inquiry. The node may own any of the jobs, so it gets their reports too. It also learns of some {@code done} jobs of this owner. */
     public Outcomes holding(NodeId inquirer, Inquire inquiry, Stream<JobId> done) {
         flush();
+        inquiredAfter.keySet().removeIf(node -> !isRunning(node));
+        inquiredAfter.put(inquirer, lastId);
         List<JobOutcome> outcomes = new ArrayList<>();
         Predicate<JobId> isAsked = isAskedBy(inquiry);
         Stream<JobId> recent = completed.stream().filter(job -> job.number() >= inquiry.getFirstNumber());

@@ -232,6 +232,11 @@ public final class DiskBacklog {
         count(group, owned, slot, 1);
     }
 
+    /** The groups that have failed jobs on the disk alone. */
+    public List<String> groupsWithFailed() {
+        return withFailed.stream().map(group -> group.group).toList();
+    }
+
     /** Adds many jobs of a segment. Those that only wait for a worker take no time each, since a takeover adds all jobs of a node. */
     void addAll(OwnedSegment owned, BitSet slots) {
         BitSet together = (BitSet) slots.clone();

@@ -188,6 +188,10 @@ public final class OwnedSegments implements Ownership {
         if (segment.hasJobs()) {
             groups.obtain(segment.group(), peers.clock().next(), 0);
             update(owned);
+            if (segment.index().hasFailed()) {
+                // A worker may have acknowledged a failed job after all, or may yet do so.
+                inquire();
+            }
         }
         if (segment.isOrdered() && owned.hasUnloaded() && !hasJustTakenOver()) {
             startingUntilNs = peers.clock().nowNs() + START_NS;
