@@ -1,19 +1,23 @@
 package io.nexusd.core.retained;
 
+import io.nexusd.bus.Retention.Version;
 import io.nexusd.core.cluster.Drainable;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.DrainPhase;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.PresentValues;
+import io.nexusd.proto.notes.Wire.Retained.Change;
 import io.nexusd.proto.notes.Wire.RetainedStored;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Delays a retirement until other servers have confirmed that each retained message of this node, or a newer version, is on their disks. Hashes
- * cannot show that: a server may lack the room, or have the messages only in memory. Lives on the event loop of the router.
+ * Delays a retirement until other servers have confirmed that each retained message and tombstone of this node, or a newer version, is on their
+ * disks. Hashes cannot show that: a server may lack the room, or have the messages only in memory. Lives on the event loop of the router.
  */
 final class RetainedHandover implements Drainable {
     private static final int PAGE_VERSIONS = 500;
@@ -23,8 +27,12 @@ final class RetainedHandover implements Drainable {
 
     /** One attempt at one server. The next attempt reads the store again, because messages expire and change. */
     private final class Page extends RetainedRequests.Request {
-        Page() {
+        private final Runnable onStored;
+
+        Page(List<Change> changes, Runnable onStored) {
             requests.super();
+            versions.addAll(changes);
+            this.onStored = onStored;
         }
 
         @Override
@@ -33,7 +41,7 @@ final class RetainedHandover implements Drainable {
                 return;
             }
             if (answer.getRefusal().isEmpty()) {
-                confirmedTopic = versions.getLast().getTopic();
+                onStored.run();
                 refusal = "";
             } else {
                 passedOver.add(from);
@@ -66,6 +74,9 @@ final class RetainedHandover implements Drainable {
     /** The messages up to this topic are on other disks. */
     private String confirmedTopic = "";
 
+    /** The tombstones that no other server has confirmed. They follow the messages, which may be cleared meanwhile, and are null until then. */
+    private List<Version> tombstones;
+
     private String refusal = "";
     private long pausedUntilNs;
     private boolean isAsking;
@@ -88,22 +99,51 @@ final class RetainedHandover implements Drainable {
         if (!peers.isRetiring() || isDone || isAsking || nowNs - pausedUntilNs < 0) {
             return;
         }
-        Page page = new Page();
+        List<Change> messages = tombstones == null ? nextMessages(nowNs) : List.of();
+        if (messages.isEmpty()) {
+            passTombstones();
+        } else {
+            ask(new Page(messages, () -> confirmedTopic = messages.getLast().getTopic()));
+        }
+    }
+
+    private List<Change> nextMessages(long nowNs) {
+        List<Change> messages = new ArrayList<>();
         for (Envelope message : store.from(confirmedTopic, false)) {
-            if (page.versions.size() == PAGE_VERSIONS) {
+            if (messages.size() == PAGE_VERSIONS) {
                 break;
             }
             if (!PresentValues.isValue(message) && !message.expiredAt(nowNs)) {
-                page.versions.add(RetainedRelay.change(message));
+                messages.add(RetainedRelay.change(message));
             }
         }
+        return messages;
+    }
+
+    /** Without the tombstones, a server that has missed a clearing would keep the older value. */
+    private void passTombstones() {
+        if (tombstones == null) {
+            tombstones = store.tombstones().versions().stream()
+                    .filter(version -> !PresentValues.isMarked(version.messageId()))
+                    .toList();
+        }
+        if (tombstones.isEmpty()) {
+            isDone = true;
+            return;
+        }
+        List<Change> page = tombstones.stream()
+                .limit(PAGE_VERSIONS)
+                .map(version -> RetainedRelay.change(RetainedSync.clearing(version)))
+                .toList();
+        ask(new Page(page, () -> tombstones = tombstones.subList(page.size(), tombstones.size())));
+    }
+
+    private void ask(Page page) {
         Optional<NodeId> server =
                 peers.standby(member -> peers.placement().hasDisk(member) && !passedOver.contains(member));
-        if (page.versions.isEmpty()) {
-            isDone = true;
-        } else if (server.isEmpty()) {
+        if (server.isEmpty()) {
             passedOver.clear();
-            pausedUntilNs = nowNs + RETRY_NS;
+            pausedUntilNs = peers.clock().nowNs() + RETRY_NS;
         } else {
             isAsking = true;
             requests.open(page);

@@ -34,7 +34,6 @@ import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.Shares;
 import io.nexusd.core.replay.ReplayService;
 import io.nexusd.core.replay.StoreMemory;
-import io.nexusd.core.retained.RetainedDrain;
 import io.nexusd.core.retained.RetainedMessages;
 import io.nexusd.core.retained.RetainedStore;
 import io.nexusd.core.retained.SharedStateService;
@@ -86,7 +85,6 @@ public final class RouterVerticle extends VerticleBase {
     private PublishGate gate;
     private HeldPublishes held;
     private EarlyPublishes early;
-    private RetainedDrain retainedDrain;
     private RoamingService roaming;
     private LocalSubscriptions subscriptions;
     private Takeovers takeovers;
@@ -254,10 +252,9 @@ public final class RouterVerticle extends VerticleBase {
     }
 
     private void listenToDrain() {
-        retainedDrain = new RetainedDrain(notes.peers());
         Departure departure = new Departure(
                 notes,
-                List.of(new JobDrain(jobs), roaming, replay, retainedDrain, retained.newHandover()),
+                List.of(new JobDrain(jobs), roaming, replay, retained.newHandover()),
                 disk,
                 meters);
         bus.answer(
@@ -348,7 +345,6 @@ public final class RouterVerticle extends VerticleBase {
         });
         bus.on(Membership.PEER_DOWN, down -> retained.onPeerRemoved(down.id()));
         bus.on(Retention.PEER_RETAINED, peer -> {
-            retainedDrain.onPeerDiffers(peer.id());
             // Subscriptions learn first that they have missed messages, so that the newest does not overtake the
             // others.
             if (!notes.peers().isArriving(peer.id())) {

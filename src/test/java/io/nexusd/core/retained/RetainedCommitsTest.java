@@ -65,24 +65,4 @@ class RetainedCommitsTest extends JobFixture {
         becomeSidecar();
         assertThat(publish().cause()).isInstanceOf(RetainedPublishes.NoServerException.class);
     }
-
-    @Test
-    void shouldRetireWhenTheServersHaveAgreedForFiveSecondsOrAfterThirty() {
-        RetainedDrain drain = new RetainedDrain(peers);
-        NodeId peer = server("a");
-        drain.handOver(0);
-        assertThat(drain.pending(true)).isEmpty();
-        peers.onRetiring();
-        pass(SECOND);
-        drain.onPeerDiffers(TestPeers.add(peers, "s", Rank.SIDECAR));
-        assertAfter(4 * SECOND, () -> drain.pending(true).isEmpty());
-        drain.onPeerDiffers(peer);
-        assertThat(drain.pending(true)).isEmpty();
-        drain.handOver(0);
-        for (int i = 0; i < 7; i++) {
-            pass(4 * SECOND);
-            drain.onPeerDiffers(peer);
-        }
-        assertAfter(2 * SECOND, () -> drain.pending(true).isEmpty());
-    }
 }
