@@ -5,6 +5,7 @@ import type { LiveMessage as OfThisNode } from "../api/types";
 import { bytes, count, plural, time } from "../format";
 import { decode, type PayloadFormat, preview, render } from "../payload";
 import { link, route } from "../route";
+import { filtersText, parseFilters } from "../state/filters";
 import { caller, pausedAtMs, togglePause } from "../state/live";
 import { MESH, otherNodes, place } from "../state/traffic";
 import { TrafficHeading } from "../ui/node-choice";
@@ -45,7 +46,7 @@ export function Messages() {
       </>
     );
   }
-  return <Watched initial={watched.join(" ")} />;
+  return <Watched initial={filtersText(watched)} />;
 }
 
 function Watched({ initial }: { initial: string }) {
@@ -68,7 +69,7 @@ function Watched({ initial }: { initial: string }) {
         }}
       >
         <label class="grow">
-          Filters, separated by spaces
+          Filters, separated by spaces; put one with a space in "quotes"
           <input type="text" class="code" value={text} onInput={(event) => setText(event.currentTarget.value)} />
         </label>
         <button type="submit" class="main">
@@ -118,7 +119,7 @@ function useFeed(filter: string, node: string | undefined) {
       while (!ended.signal.aborted) {
         try {
           await stream(
-            path("messages", { filter: filter.split(/\s+/).filter(Boolean), max_payload_bytes: 4096, node }),
+            path("messages", { filter: parseFilters(filter), max_payload_bytes: 4096, node }),
             SILENT_MS,
             (event) => {
               if (event.name === "messages") {

@@ -4,6 +4,7 @@ import type { PublishResult, RetainedMessage } from "../api/types";
 import { bytes, duration, moment } from "../format";
 import { decode, type PayloadFormat, render } from "../payload";
 import { link } from "../route";
+import { filtersText } from "../state/filters";
 import { refresh, useResource } from "../state/resources";
 import { useDecision } from "../state/rights";
 import { Failure, Loaded } from "../ui/notes";
@@ -24,7 +25,7 @@ export function Retained({ topic }: { topic: string }) {
       </h2>
       <p class="links">
         <a href={link("rates", { by: "topics", key: topic })}>Rates</a>
-        {may?.watch !== false && <a href={link("messages", { filter: topic })}>Messages</a>}
+        {may?.watch !== false && <a href={link("messages", { filter: filtersText([topic]) })}>Messages</a>}
         <a href={link("explain", { topic })}>Explain</a>
         {may?.publish !== false && <a href={link("send", { topic })}>Send</a>}
         <a href={link("topics")}>Close</a>
