@@ -5,6 +5,7 @@ import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.core.cluster.TestPeers;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
@@ -426,6 +427,30 @@ class OneOwnerMeshTest {
 
         mesh.pass(3 * SECOND);
         assertThat(standby.running()).isEqualTo(jobs);
+    }
+
+    @Test
+    void shouldTellAReturningServerOfTheJobsThatASidecarHasEndedInItsPlace() {
+        MeshNode draining = mesh.server("a");
+        MeshNode away = mesh.server("b");
+        MeshNode sidecar = mesh.sidecar("s");
+        draining.publish(3);
+        mesh.isolate(away);
+        mesh.beginDrain(draining);
+        draining.node.proceed(DrainPhase.LAST_ATTEMPT);
+        mesh.pass(2 * SECOND);
+        mesh.kill(draining);
+        mesh.pass(10 * SECOND);
+        JobCommand.Builder delete =
+                JobCommand.newBuilder().setVerb(JobCommand.Verb.DELETE).addGroups(GROUP);
+        assertThat(sidecar.run(delete).getChanged()).isEqualTo(3);
+        mesh.pass(2 * SECOND);
+        assertThat(away.node.open()).isEqualTo(3);
+
+        mesh.connect(away);
+        mesh.pass(10 * SECOND);
+
+        assertThat(away.work()).isEmpty();
     }
 
     @Test

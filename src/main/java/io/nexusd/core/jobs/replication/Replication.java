@@ -522,7 +522,10 @@ public final class Replication {
     /** A member is a new neighbour, or notes to or from it may have been lost. The two nodes then compare all their copies. */
     public void onReset(NodeId member) {
         boolean areBothStored = disk.isOn() && peers.placement().hasDisk(member);
-        PeerLink link = links.isServer(member) && (areBothStored || !syncs.all().isEmpty() || !twins.isEmpty())
+        // A server asks only other servers for ends. A sidecar has some if it has stood in for the last server.
+        boolean areEndsDue =
+                areBothStored || (links.isServer(member) && peers.placement().isSidecar(peers.self()) && knowsSegments());
+        PeerLink link = links.isServer(member) && (areEndsDue || !syncs.all().isEmpty() || !twins.isEmpty())
                 ? links.to(member)
                 : links.find(member);
         reviewFor(member);
@@ -535,13 +538,17 @@ public final class Replication {
             twins.sendAll(link);
         }
         link.isGreetingDue = areBothStored;
-        link.areEndsDue |= areBothStored;
+        link.areEndsDue |= areEndsDue;
         for (SegmentSync sync : syncs.all()) {
             if (link.equals(sync.target)) {
                 syncs.retarget(sync, link);
             }
         }
         askForAll(link);
+    }
+
+    private boolean knowsSegments() {
+        return !syncs.all().isEmpty() || !table.finished().isEmpty();
     }
 
     private void askForAll(PeerLink link) {
@@ -594,8 +601,7 @@ public final class Replication {
         if (assignments.setPhase(phase)) {
             links.all().forEach(link -> link.isHurried = phase == DrainPhase.LAST_ATTEMPT);
             review();
-            if (phase == DrainPhase.HANDOVER
-                    && !(syncs.all().isEmpty() && table.finished().isEmpty())) {
+            if (phase == DrainPhase.HANDOVER && knowsSegments()) {
                 links.best(link -> true).ifPresent(link -> link.areEndsDue = true);
             }
         }
