@@ -253,10 +253,7 @@ public final class RouterVerticle extends VerticleBase {
 
     private void listenToDrain() {
         Departure departure = new Departure(
-                notes,
-                List.of(new JobDrain(jobs), roaming, replay, retained.newHandover()),
-                disk,
-                meters);
+                notes, List.of(new JobDrain(jobs), roaming, replay, retained.newHandover()), disk, meters);
         bus.answer(
                 Lifecycle.FLUSH_ROUTES,
                 flush -> DrainWait.until(

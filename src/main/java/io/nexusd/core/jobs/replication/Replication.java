@@ -523,8 +523,8 @@ public final class Replication {
     public void onReset(NodeId member) {
         boolean areBothStored = disk.isOn() && peers.placement().hasDisk(member);
         // A server asks only other servers for ends. A sidecar has some if it has stood in for the last server.
-        boolean areEndsDue =
-                areBothStored || (links.isServer(member) && peers.placement().isSidecar(peers.self()) && knowsSegments());
+        boolean areEndsDue = areBothStored
+                || (links.isServer(member) && peers.placement().isSidecar(peers.self()) && knowsSegments());
         PeerLink link = links.isServer(member) && (areEndsDue || !syncs.all().isEmpty() || !twins.isEmpty())
                 ? links.to(member)
                 : links.find(member);
