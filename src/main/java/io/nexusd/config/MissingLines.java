@@ -75,7 +75,7 @@ final class MissingLines {
     }
 
     private static boolean isPrivate(EffectiveConfig config) {
-        return IpAddress.isLoopback(config.settings().mesh().bind());
+        return IpAddress.isLoopback(config.value(Keys.MESH_BIND).text());
     }
 
     /** Limits of certificates protect nothing without TLS. */
