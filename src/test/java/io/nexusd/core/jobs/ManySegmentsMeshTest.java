@@ -80,6 +80,22 @@ class ManySegmentsMeshTest {
     }
 
     @Test
+    void shouldNotVisitAllSegmentsThatLackACopyWhileTheWindowOfRepairsIsFull() {
+        int groups = 100;
+        mesh.rules.backlogBytes *= 100;
+        IntStream.range(0, groups).forEach(i -> mesh.rules.declare("$share/g" + i + "/t/" + i, ""));
+        MeshNode owner = mesh.withDisk("a");
+        IntStream.range(0, groups).forEach(i -> owner.publish("t/" + i));
+        mesh.afterInput = node -> node.isFrozen |= !node.equals(owner) && node.copies() > 0;
+        mesh.withDisk("b");
+        Visits visits = new Visits(owner.node);
+
+        assertThat(visits.during(() -> SegmentInvariants.repairWithFullWindow(owner.node.replication())))
+                .containsKey("PeerLink.behind")
+                .allSatisfy((field, count) -> assertThat(count).as(field).isLessThan(10));
+    }
+
+    @Test
     void shouldNotVisitAllSegmentsEachTimeThatADrainAsks() {
         int groups = 100;
         mesh.rules.backlogBytes *= 100;

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -35,8 +36,8 @@ final class PeerLink {
     /** The segments with changes for it. */
     final Set<SegmentSync> changed = new LinkedHashSet<>();
 
-    /** The segments of which it lacks older jobs. */
-    final Set<SegmentSync> behind = new LinkedHashSet<>();
+    /** The segments of which it lacks older jobs, in the order of their repair. Those for which a publish waits are the first. */
+    final SequencedSet<SegmentSync> behind = new LinkedHashSet<>();
 
     /** The segments whose digests it is to be asked for. */
     final Set<SegmentSync> unasked = new LinkedHashSet<>();

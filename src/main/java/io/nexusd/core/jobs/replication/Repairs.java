@@ -10,12 +10,9 @@ import io.nexusd.core.jobs.segment.SegmentReader;
 import io.nexusd.proto.jobs.SegmentPart;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** Brings each target the older jobs that its digest lacks, one segment in each merge. Does no I/O. Not thread-safe. */
 final class Repairs {
@@ -113,28 +110,34 @@ final class Repairs {
             return;
         }
         link.isRepairDue = false;
-        Map<Boolean, List<SegmentSync>> bySalvage = link.behind.stream()
-                .sorted(Comparator.comparing(sync -> !sync.isAwaited))
-                .collect(Collectors.partitioningBy(this::needsSalvage));
-        List<SegmentSync> behind = new ArrayList<>(bySalvage.get(false));
-        behind.addAll(bySalvage.get(true));
-        for (SegmentSync sync : behind) {
-            if (isWindowFull(link)) {
-                return;
-            }
+        if (disk.isFailing()) {
+            link.behind.stream().filter(this::needsSalvage).toList().forEach(link.behind::addLast);
+        }
+        // A repair may change the set, so the visited segments leave it until the end.
+        List<SegmentSync> visited = new ArrayList<>();
+        for (int left = link.behind.size(); left > 0 && !link.behind.isEmpty() && !isWindowFull(link); left--) {
+            SegmentSync sync = link.behind.removeFirst();
             if (sync.missing().isEmpty()) {
-                link.behind.remove(sync);
                 sync.isAwaited = false;
-            } else if (yieldsToWorkers(sync)) {
+                continue;
+            }
+            visited.add(sync);
+            if (yieldsToWorkers(sync)) {
                 link.isRepairDue = true;
-                return;
-            } else if (sync.isCompared
-                    && !sync.isRepairing
-                    && (takes(link, sync.segment) || (link.repairBytes == 0 && takesPart(link, sync)))
-                    && !awaitsComparison(sync)) {
+                break;
+            }
+            if (mayBegin(link, sync)) {
                 begin(link, sync);
             }
         }
+        visited.reversed().stream().filter(sync -> link.equals(sync.target)).forEach(link.behind::addFirst);
+    }
+
+    private boolean mayBegin(PeerLink link, SegmentSync sync) {
+        return sync.isCompared
+                && !sync.isRepairing
+                && (takes(link, sync.segment) || (link.repairBytes == 0 && takesPart(link, sync)))
+                && !awaitsComparison(sync);
     }
 
     /** Whether only a failing disk has the missing jobs of a segment. The jobs in memory go first, so that they do not wait for it. */

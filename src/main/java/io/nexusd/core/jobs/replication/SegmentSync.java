@@ -190,6 +190,13 @@ final class SegmentSync {
         }
     }
 
+    /** Puts a due repair before the others of the target, if a publish waits for it. */
+    void hurryIfAwaited() {
+        if (isAwaited && target.behind.contains(this)) {
+            target.behind.addFirst(this);
+        }
+    }
+
     /** Whether the target lacks an older job. */
     boolean lacks(int slot) {
         return missing.get(slot);

@@ -185,6 +185,7 @@ final class Syncs {
         touch(sync);
         if (sync.target != null) {
             sync.target.behind.add(sync);
+            sync.hurryIfAwaited();
             sync.target.isRepairDue = true;
         }
     }

@@ -354,6 +354,7 @@ public final class Whereabouts {
         if (sync.target == null || !sync.target.answers() || isUnsent) {
             sync.isAwaited = true;
             if (sync.target != null) {
+                sync.hurryIfAwaited();
                 sync.target.isRepairDue = true;
             }
             return Kept.NOWHERE;

@@ -27,6 +27,16 @@ public final class SegmentInvariants {
                         bucket -> bucket.state, bucket -> List.of(bucket.segments.size(), bucket.sum)));
     }
 
+    /** Runs one step of the repairs of each link, as an answer does that leaves the window full. */
+    public static void repairWithFullWindow(Replication replication) {
+        for (PeerLink link : ((PeerLinks) Stores.field(replication, "links")).all()) {
+            link.repairBytes += Integer.MAX_VALUE;
+            link.isRepairDue = true;
+            ((Repairs) Stores.field(replication, "repairs")).advance(link);
+            link.repairBytes -= Integer.MAX_VALUE;
+        }
+    }
+
     /** The number of segments that each review has to visit. */
     public static long unsettled(Replication replication) {
         return ((Syncs) Stores.field(replication, "syncs"))
