@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Tells whether all of many items are done, for a caller that asks in each turn, such as a drain. A question begins at the item that was not done
- * last time, so it costs one test while that item stays undone. Does no I/O. Not thread-safe.
+ * Tells whether all of many items are done, for a caller that asks in each turn, such as a drain. Each call begins at the item at which the
+ * previous call stopped, so a call costs one test until this item is done. Does no I/O. Not thread-safe.
  */
 public final class Checklist<T> {
     private final Supplier<? extends Collection<T>> items;

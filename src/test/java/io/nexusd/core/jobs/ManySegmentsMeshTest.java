@@ -17,12 +17,19 @@ import org.junit.jupiter.api.Test;
 /** What jobs cost that stay for long, and meshes with more segments than one review visits. */
 class ManySegmentsMeshTest {
     private static final String DAY = String.valueOf(24 * HOUR);
+    private static final int GROUPS = 100;
 
     private final JobMesh mesh = new JobMesh();
 
     @AfterEach
     void check() {
         mesh.check();
+    }
+
+    /** Declares a group for each of the topics t/0, t/1 and so on. */
+    private void declareGroups() {
+        mesh.rules.backlogBytes *= GROUPS;
+        IntStream.range(0, GROUPS).forEach(i -> mesh.rules.declare("$share/g" + i + "/t/" + i, ""));
     }
 
     @Test
@@ -55,12 +62,9 @@ class ManySegmentsMeshTest {
 
     @Test
     void shouldKeepTwoCopiesOfManySegmentsAndLeaveThemAloneWhenTheyAreSettled() {
-        int groups = 100;
-
-        mesh.rules.backlogBytes *= 100;
-        IntStream.range(0, groups).forEach(i -> mesh.rules.declare("$share/g" + i + "/t/" + i, ""));
+        declareGroups();
         List<MeshNode> servers = List.of(mesh.withDisk("a"), mesh.withDisk("b"), mesh.withDisk("c"));
-        for (int i = 0; i < groups; i++) {
+        for (int i = 0; i < GROUPS; i++) {
             assertThat(servers.get(0).publish("t/" + i).refusal()).isEmpty();
             assertThat(servers.get(0).publish("t/" + i, ORDER_KEY, "k").refusal())
                     .isEmpty();
@@ -72,20 +76,18 @@ class ManySegmentsMeshTest {
         mesh.drain(servers.get(1));
         mesh.pass(3 * SECOND);
 
-        assertThat(mesh.open()).isEqualTo(2L * groups);
+        assertThat(mesh.open()).isEqualTo(2L * GROUPS);
         for (MeshNode server : mesh.nodes) {
-            assertThat(server.stored()).isEqualTo(2L * groups);
+            assertThat(server.stored()).isEqualTo(2L * GROUPS);
             assertThat(SegmentInvariants.unsettled(server.node.replication())).isZero();
         }
     }
 
     @Test
     void shouldNotVisitAllSegmentsThatLackACopyWhileTheWindowOfRepairsIsFull() {
-        int groups = 100;
-        mesh.rules.backlogBytes *= 100;
-        IntStream.range(0, groups).forEach(i -> mesh.rules.declare("$share/g" + i + "/t/" + i, ""));
+        declareGroups();
         MeshNode owner = mesh.withDisk("a");
-        IntStream.range(0, groups).forEach(i -> owner.publish("t/" + i));
+        IntStream.range(0, GROUPS).forEach(i -> owner.publish("t/" + i));
         mesh.afterInput = node -> node.isFrozen |= !node.equals(owner) && node.copies() > 0;
         mesh.withDisk("b");
         Visits visits = new Visits(owner.node);
@@ -97,15 +99,13 @@ class ManySegmentsMeshTest {
 
     @Test
     void shouldNotVisitAllSegmentsEachTimeThatADrainAsks() {
-        int groups = 100;
-        mesh.rules.backlogBytes *= 100;
-        IntStream.range(0, groups).forEach(i -> mesh.rules.declare("$share/g" + i + "/t/" + i, ""));
+        declareGroups();
         MeshNode server = mesh.withDisk("a");
-        IntStream.range(0, groups).forEach(i -> server.publish("t/" + i));
+        IntStream.range(0, GROUPS).forEach(i -> server.publish("t/" + i));
         mesh.beginDrain(server);
         Runnable turn = () -> {
             assertThat(server.node.isHandedOver()).isFalse();
-            assertThat(server.node.open()).isEqualTo(groups);
+            assertThat(server.node.open()).isEqualTo(GROUPS);
         };
         turn.run();
 

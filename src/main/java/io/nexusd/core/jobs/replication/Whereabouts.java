@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -277,22 +278,27 @@ public final class Whereabouts {
 
     /** The sum of these numbers. */
     public long allSingleCopies() {
-        long outcomes = totals.of(Tracked.OUTCOMES)
-                .filter(bucket -> bucket.state.isOwner())
-                .mapToLong(bucket -> singleCopies(bucket.state.target(), bucket.sum))
-                .sum();
-        return singleCopiesWithOutcomes() - outcomes;
+        return ownedWithoutOutcomes(this::singleCopies);
     }
 
     /** Whether this node owns any such job. */
     boolean hasSingleCopies() {
-        return singleCopiesWithOutcomes() > 0;
+        return owned(this::singleCopies) > 0;
     }
 
-    private long singleCopiesWithOutcomes() {
+    /** Sums a figure of the owned segments, which may depend on their replica. */
+    private long owned(ToLongBiFunction<Optional<NodeId>, SegmentTotals.Sum> figure) {
         return totals.ownedByTarget().entrySet().stream()
-                .mapToLong(of -> singleCopies(of.getKey(), of.getValue()))
+                .mapToLong(of -> figure.applyAsLong(of.getKey(), of.getValue()))
                 .sum();
+    }
+
+    private long ownedWithoutOutcomes(ToLongBiFunction<Optional<NodeId>, SegmentTotals.Sum> figure) {
+        long outcomes = totals.of(Tracked.OUTCOMES)
+                .filter(bucket -> bucket.state.isOwner())
+                .mapToLong(bucket -> figure.applyAsLong(bucket.state.target(), bucket.sum))
+                .sum();
+        return owned(figure) - outcomes;
     }
 
     private long singleCopies(Optional<NodeId> target, SegmentTotals.Sum owned) {
@@ -378,11 +384,7 @@ public final class Whereabouts {
 
     /** The size of the owned jobs that their replicas lack. */
     long unreplicatedBytes() {
-        return totals.ownedByTarget().entrySet().stream()
-                .mapToLong(of -> isCopying(of.getKey())
-                        ? of.getValue().unsentBytes()
-                        : of.getValue().bytes())
-                .sum();
+        return owned((target, sum) -> isCopying(target) ? sum.unsentBytes() : sum.bytes());
     }
 
     /** The number of jobs that would end with this node or stay on its disk alone, as far as it knows. */
@@ -407,14 +409,7 @@ public final class Whereabouts {
     }
 
     private long ownedJobs() {
-        long outcomes = totals.of(Tracked.OUTCOMES)
-                .filter(bucket -> bucket.state.isOwner())
-                .mapToLong(bucket -> bucket.sum.jobs())
-                .sum();
-        return totals.ownedByTarget().values().stream()
-                        .mapToLong(SegmentTotals.Sum::jobs)
-                        .sum()
-                - outcomes;
+        return ownedWithoutOutcomes((_, sum) -> sum.jobs());
     }
 
     /** Whether this node has only replicas to pass on, which a node that does not retire can leave behind. */
