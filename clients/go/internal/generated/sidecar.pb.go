@@ -477,7 +477,8 @@ type PublishRequest struct {
 	// Extension: replaces topic, unless it is empty. Clients of version 0.6 set it for a message with job options.
 	JobTopic string `protobuf:"bytes,11,opt,name=job_topic,json=jobTopic,proto3" json:"job_topic,omitempty"`
 	// Extension: at most 64 characters that are unique to this publish, and equal in each attempt to send it. A node that gets several
-	// attempts makes one job of them.
+	// attempts makes one job of them. Ids of the form chain/NAME/NUMBER, with a random name and numbers from 0, form a chain: a node refuses
+	// such a publish with UNAVAILABLE unless it has let the one before it pass, so that none overtakes a refused one.
 	ResendId      string `protobuf:"bytes,12,opt,name=resend_id,json=resendId,proto3" json:"resend_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

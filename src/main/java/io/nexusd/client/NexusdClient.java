@@ -105,6 +105,11 @@ public final class NexusdClient implements AutoCloseable {
         return send(traced(message), settings.timeoutMs(), true);
     }
 
+    /** Begins a chain of publishes, of which none overtakes a refused one. */
+    public PublishChain newChain() {
+        return new PublishChain((message, id) -> send(traced(message), settings.timeoutMs(), true, id));
+    }
+
     private Message traced(Message message) {
         return settings.tracing() == TraceContext.NONE ? message : withTrace(message, settings.tracing());
     }
@@ -123,7 +128,11 @@ public final class NexusdClient implements AutoCloseable {
      * @param isStage whether the application gets the result; otherwise it completes on the event loop
      */
     CompletionStage<Receipt> send(Message message, int timeoutMs, boolean isStage) {
-        PublishEncoder request = new PublishEncoder(message, texts, resendIds.get());
+        return send(message, timeoutMs, isStage, resendIds.get());
+    }
+
+    private CompletionStage<Receipt> send(Message message, int timeoutMs, boolean isStage, String resendId) {
+        PublishEncoder request = new PublishEncoder(message, texts, resendId);
         PendingPublish publish =
                 new PendingPublish(request, message.waitMs() > 0 || settings.failsFast(), outbox.lastCheck(timeoutMs));
         if (isStage) {

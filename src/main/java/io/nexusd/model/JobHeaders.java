@@ -37,6 +37,9 @@ public final class JobHeaders {
     /** Identifies the attempts of a client to send one publish. Receivers do not see this header. */
     public static final String RESEND_ID = "nexusd-resend-id";
 
+    /** Begins the {@link #RESEND_ID} of a publish in a chain: {@code chain/NAME/NUMBER}, counted from 0. */
+    public static final String CHAIN = "chain/";
+
     /** The place of a job among those with its order key, which the daemon sets. Later jobs have higher numbers. */
     public static final String ORDER_NUMBER = "nexusd-order-number";
 

@@ -75,6 +75,7 @@ final class Dispatch {
     private final Latecomers latecomers;
     private final RetainedPublishes retained;
     private final Listener listener;
+    private final PublishChains chains = new PublishChains();
 
     /** Why the other nodes refuse this one; empty unless they do. */
     private Optional<String> shutOut = Optional.empty();
@@ -137,6 +138,7 @@ final class Dispatch {
                     ? batch.planOf(i)
                     : refusesAll || shutOut.isPresent() ? JobPlan.NONE : backlogs.plan(envelope, options);
             if (isSubmitted && batch.takeRefusal(i)) {
+                chains.onRefused(options.resendId());
                 continue;
             }
             if (!isSubmitted) {
@@ -147,6 +149,7 @@ final class Dispatch {
                 }
                 Optional<Refused> refusal = refusal(accepted.get(i), plan, options, refusesAll, i);
                 if (refusal.isPresent()) {
+                    chains.onRefused(options.resendId());
                     batch.refuse(refusal.get());
                     continue;
                 }
@@ -184,6 +187,7 @@ final class Dispatch {
                 batch.setPlan(i, plan);
                 Optional<Refused> refusal = refusal(accepted.get(i), plan, options, false, i);
                 if (refusal.isPresent()) {
+                    chains.onRefused(options.resendId());
                     batch.defer(i, 0)
                             .accept(Acceptance.refused(
                                     refusal.get().cause(), refusal.get().reason()));
@@ -191,6 +195,9 @@ final class Dispatch {
                     boolean isShared = backlogs.hasOtherReceivers(envelope, plan.pulling());
                     backlogs.add(plan, log.number(envelope, nowNs), options, isShared, i, batch);
                 }
+            } else {
+                // It is checked again when it is routed. The jobs behind it are submitted before that.
+                chains.admit(options.resendId());
             }
         }
         return batch;
@@ -217,6 +224,9 @@ final class Dispatch {
     /** What this node has against a publish. */
     private Optional<Refused> refusal(
             Envelope accepted, JobPlan plan, JobOptions options, boolean refusesAll, int index) {
+        if (!chains.admit(options.resendId())) {
+            return Optional.of(new Refused(index, PublishChains.BROKEN, Refused.Cause.POSTPONED));
+        }
         if (shutOut.isPresent()) {
             return Optional.of(new Refused(index, shutOut.get(), Refused.Cause.SHUT_OUT));
         }
