@@ -3,6 +3,7 @@ package io.nexusd.bridge;
 import io.nexusd.bridge.engine.Engine;
 import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.route.MeshIdentity;
 import io.nexusd.bridge.route.RetainedRoute;
 import io.nexusd.bridge.route.Route;
 import io.nexusd.bridge.route.RouteStatus;
@@ -25,11 +26,14 @@ public final class Bridge {
         /** Whether the route would run with the same settings. */
         boolean fits(BridgeSettings next) {
             return route.equals(next.routes().get(route.name()))
-                    && settings.bridge().equals(next.bridge())
-                    && settings.daemon().equals(next.daemon())
+                    && hasMeshOf(next)
                     && settings.engines()
                             .get(route.engine())
                             .equals(next.engines().get(route.engine()));
+        }
+
+        boolean hasMeshOf(BridgeSettings next) {
+            return settings.bridge().equals(next.bridge()) && settings.daemon().equals(next.daemon());
         }
     }
 
@@ -38,6 +42,9 @@ public final class Bridge {
         owner.setDaemon(true);
         return owner;
     });
+
+    /** Null while there is no route. Used on the thread. */
+    private MeshIdentity mesh;
 
     /** Replaced on the thread, read by any. */
     private volatile Map<String, Running> running = Map.of();
@@ -76,6 +83,7 @@ public final class Bridge {
                 () -> {
                     end(List.copyOf(running.values()), limit);
                     running = Map.of();
+                    leaveMesh();
                     thread.shutdown();
                 },
                 thread);
@@ -92,19 +100,30 @@ public final class Bridge {
             }
         });
         end(ended, Duration.ofMillis(settings.bridge().drainTimeoutMs()));
+        if (settings.routes().isEmpty() || ended.stream().anyMatch(route -> !route.hasMeshOf(settings))) {
+            leaveMesh();
+        }
         settings.routes().forEach((name, route) -> {
             if (!next.containsKey(name)) {
+                mesh = mesh == null ? new MeshIdentity(settings) : mesh;
                 Engine engine = Engines.create(settings.engines().get(route.engine()));
                 Route work =
                         switch (route.direction()) {
-                            case SINK -> new SinkRoute(settings, route, engine);
-                            case SOURCE -> new SourceRoute(settings, route, engine);
-                            case RETAINED -> new RetainedRoute(settings, route, engine);
+                            case SINK -> new SinkRoute(settings, route, engine, mesh);
+                            case SOURCE -> new SourceRoute(settings, route, engine, mesh);
+                            case RETAINED -> new RetainedRoute(settings, route, engine, mesh);
                         };
                 next.put(name, new Running(settings, route, work));
             }
         });
         running = Collections.unmodifiableMap(next);
+    }
+
+    private void leaveMesh() {
+        if (mesh != null) {
+            mesh.close().toCompletableFuture().join();
+            mesh = null;
+        }
     }
 
     private static void end(List<Running> routes, Duration limit) {

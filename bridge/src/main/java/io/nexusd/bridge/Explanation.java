@@ -3,6 +3,7 @@ package io.nexusd.bridge;
 import io.nexusd.bridge.engine.EngineException;
 import io.nexusd.bridge.engine.OutboundRecord;
 import io.nexusd.bridge.mapping.Decision;
+import io.nexusd.bridge.mapping.MeshIds;
 import io.nexusd.bridge.mapping.MeshMessage;
 import io.nexusd.bridge.mapping.SinkMapper;
 import io.nexusd.bridge.model.BridgeSettings;
@@ -37,7 +38,8 @@ public record Explanation(String route, String engine, String target, String key
     private static Explanation of(BridgeSettings settings, RouteSettings route, String topic) {
         MeshMessage sample =
                 new MeshMessage("example", topic, NOTHING, "", "", Map.of(), System.currentTimeMillis(), "");
-        Decision<OutboundRecord> decision = SinkMapper.of(settings, route).map(sample);
+        Decision<OutboundRecord> decision =
+                SinkMapper.of(settings, MeshIds.UNKNOWN, route).map(sample);
         if (decision instanceof Decision.Forward<OutboundRecord> forward) {
             OutboundRecord record = forward.value();
             return new Explanation(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bridge.engine.OutboundRecord;
 import io.nexusd.bridge.mapping.Decision;
+import io.nexusd.bridge.mapping.MeshIds;
 import io.nexusd.bridge.mapping.MeshMessage;
 import io.nexusd.bridge.mapping.Routes;
 import io.nexusd.bridge.mapping.SinkMapper;
@@ -41,8 +42,10 @@ final class BridgedJobOptions {
         all.forEach(bridge.client::publish);
         bridge.eventually(() -> assertThat(first).hasSameSizeAs(all));
         // The sink of another mesh has stored them an hour ago.
-        SinkMapper sink =
-                new SinkMapper(new BridgeSettings.Identity("other", "other", 0), Routes.sink("first", "options.x", 1));
+        SinkMapper sink = new SinkMapper(
+                new BridgeSettings.Identity("other", "other", 0),
+                MeshIds.UNKNOWN,
+                Routes.sink("first", "options.x", 1));
         for (ReceivedMessage message : first) {
             long thenMs = message.publishedAt().minus(Duration.ofHours(1)).toEpochMilli();
             Decision<OutboundRecord> record = sink.map(

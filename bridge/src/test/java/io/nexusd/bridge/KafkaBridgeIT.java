@@ -249,7 +249,8 @@ class KafkaBridgeIT {
                             Map.entry("nexusd-topic", "sensors/kitchen/temp"),
                             Map.entry("nexusd-source", headers.get("nexusd-source")),
                             Map.entry("nexusd-time", record.getLong("ts").toString()),
-                            Map.entry("nexusd-via", "default/one"));
+                            Map.entry("nexusd-via", headers.get("nexusd-via")));
+            assertThat((String) headers.get("nexusd-via")).matches("default/one@[0-9a-f]+");
         }
     }
 

@@ -13,4 +13,8 @@ public final class Refusals {
                 .setErrorMessage(text)
                 .build());
     }
+
+    public static NexusdException postponed(String text) {
+        return NexusdException.postponed(text);
+    }
 }

@@ -49,7 +49,7 @@ final class BridgeKeys {
                     "bridge.cluster",
                     ValueTypes.visible(128),
                     BRIDGE,
-                    "The cluster.id of the daemon. Loops are recognized by it, so clusters that share an engine need different ones.")
+                    "The cluster.id of the daemon. With the id that the bridge keeps in the mesh, it is used to recognize loops.")
             .defaultsTo("default")
             .environment("CLUSTER_ID");
     static final Key<Integer> DRAIN_TIMEOUT_MS = Key.of(

@@ -32,33 +32,37 @@ public final class SinkMapper {
     }
 
     private final Identity bridge;
+    private final MeshIds mesh;
     private final RouteSettings route;
     private final String routeName;
     private final boolean isBucket;
     private final boolean makesSubjects;
-    /** The way of a message that comes from the mesh itself. */
-    private final String firstVia;
     /** The rules of the last topics. */
     private final Map<String, Match> matches = new BoundedMap<>(MAX_TOPICS);
 
+    /** The way of a message that comes from the mesh itself, and the id of the mesh in it. Null before the first message. */
+    private String firstVia;
+
+    private String idOfFirstVia;
+
     /** The mapper of a route, by the rules of its engine. */
-    public static SinkMapper of(BridgeSettings settings, RouteSettings route) {
+    public static SinkMapper of(BridgeSettings settings, MeshIds mesh, RouteSettings route) {
         boolean isNats = settings.engines().get(route.engine()).type() == BridgeSettings.EngineType.NATS;
-        return new SinkMapper(settings.bridge(), route, isNats && route.direction() == Direction.SINK);
+        return new SinkMapper(settings.bridge(), mesh, route, isNats && route.direction() == Direction.SINK);
     }
 
     /** A mapper that escapes nothing. */
-    public SinkMapper(Identity bridge, RouteSettings route) {
-        this(bridge, route, false);
+    public SinkMapper(Identity bridge, MeshIds mesh, RouteSettings route) {
+        this(bridge, mesh, route, false);
     }
 
-    private SinkMapper(Identity bridge, RouteSettings route, boolean makesSubjects) {
+    private SinkMapper(Identity bridge, MeshIds mesh, RouteSettings route, boolean makesSubjects) {
+        this.mesh = mesh;
         this.makesSubjects = makesSubjects;
         this.bridge = bridge;
         this.route = route;
         isBucket = route.direction() == Direction.RETAINED && route.table().startsWith(Subjects.BUCKETS);
         routeName = bridge.name() + "/" + route.name();
-        firstVia = Via.NONE.writtenBy(bridge.cluster(), bridge.name()).toString();
     }
 
     /** Decides about a message. */
@@ -117,12 +121,20 @@ public final class SinkMapper {
         headers.put(BridgeHeaders.TOPIC, message.topic());
         put(headers, BridgeHeaders.SOURCE, message.source());
         headers.put(BridgeHeaders.TIME, String.valueOf(message.timestampMs()));
-        headers.put(
-                BridgeHeaders.VIA,
-                via.hops() == 0
-                        ? firstVia
-                        : via.writtenBy(bridge.cluster(), bridge.name()).toString());
+        headers.put(BridgeHeaders.VIA, extended(via));
         return headers;
+    }
+
+    private String extended(Via via) {
+        String id = mesh.own();
+        if (via.hops() > 0) {
+            return via.writtenBy(bridge.cluster(), bridge.name(), id).toString();
+        }
+        if (!id.equals(idOfFirstVia)) {
+            idOfFirstVia = id;
+            firstVia = via.writtenBy(bridge.cluster(), bridge.name(), id).toString();
+        }
+        return firstVia;
     }
 
     private static void put(Map<String, String> headers, String name, String value) {

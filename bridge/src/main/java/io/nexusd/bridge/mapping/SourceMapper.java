@@ -17,12 +17,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Turns records into messages for the mesh, by the rules of a route. Immutable. */
+/** Turns records into messages for the mesh, by the rules of a route. Thread-safe. */
 public final class SourceMapper {
     private final Identity bridge;
+    private final MeshIds mesh;
     private final RouteSettings route;
 
-    public SourceMapper(Identity bridge, RouteSettings route) {
+    public SourceMapper(Identity bridge, MeshIds mesh, RouteSettings route) {
+        this.mesh = mesh;
         this.bridge = bridge;
         this.route = route;
     }
@@ -31,7 +33,7 @@ public final class SourceMapper {
     public Decision<Message> map(InboundRecord record) {
         Via via = Via.of(record.headers().get(BridgeHeaders.VIA));
         if (via.hops() > route.maxHops()
-                || via.hasPassed(bridge.cluster())
+                || via.hasPassed(bridge.cluster(), mesh)
                 || record.name().equals(route.deadLetter())) {
             return new Skip<>(Skipped.LOOP);
         }

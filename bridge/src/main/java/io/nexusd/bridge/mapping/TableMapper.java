@@ -33,6 +33,7 @@ public final class TableMapper {
     public Decision<RetainedMessage> map(InboundRecord record, long nowMs) {
         String topic = record.key();
         boolean isIncluded = Topic.problemWithTopic(topic).isEmpty()
+                && !topic.startsWith(MeshIds.TOPICS)
                 && route.topics().stream()
                         .filter(rule -> rule.from().match(topic).isPresent())
                         .findFirst()

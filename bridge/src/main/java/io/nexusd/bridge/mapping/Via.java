@@ -5,8 +5,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The way of a message through engines: an entry {@code cluster/bridge} for each time that it was written to one. A message of a foreign
- * program in an engine has the entry {@code -/bridge} of the bridge that has read it. This is how loops are recognized.
+ * The way of a message through engines: an entry {@code cluster/bridge@id} for each time that it was written to one, with one of the
+ * {@link MeshIds}. A message of a foreign program in an engine has the entry {@code -/bridge} of the bridge that has read it. This is how
+ * loops are recognized.
  */
 public record Via(List<String> entries) {
     private static final Pattern SEPARATOR = Pattern.compile("\\s*,\\s*");
@@ -37,9 +38,9 @@ public record Via(List<String> entries) {
     }
 
     /** The way of a message that this bridge writes to an engine. */
-    public Via writtenBy(String cluster, String bridge) {
-        return new Via(Stream.concat(entries.stream(), Stream.of(cluster + "/" + bridge))
-                .toList());
+    public Via writtenBy(String cluster, String bridge, String meshId) {
+        String entry = cluster + "/" + bridge + (meshId.isEmpty() ? "" : "@" + meshId);
+        return new Via(Stream.concat(entries.stream(), Stream.of(entry)).toList());
     }
 
     /** The way of a message that this bridge has read from an engine. */
@@ -52,9 +53,12 @@ public record Via(List<String> entries) {
         return entries.size();
     }
 
-    /** Whether the message comes from a cluster, or was there. */
-    public boolean hasPassed(String cluster) {
-        return entries.stream().anyMatch(entry -> entry.startsWith(cluster + "/"));
+    /** Whether the message comes from a mesh, or was there. An entry without an id stands for every mesh with its cluster id. */
+    public boolean hasPassed(String cluster, MeshIds mesh) {
+        return entries.stream().filter(entry -> entry.startsWith(cluster + "/")).anyMatch(entry -> {
+            int at = entry.indexOf('@', cluster.length());
+            return at < 0 || mesh.mayContain(entry.substring(at + 1));
+        });
     }
 
     /** The value of the header. */

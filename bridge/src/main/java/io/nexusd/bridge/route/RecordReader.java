@@ -25,11 +25,16 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Reads the records of an engine, publishes them in the mesh, and confirms them when the daemon has answered. All but {@link #finish} runs on
  * the thread of the route.
+ *
+ * <p>The publishes form a {@linkplain io.nexusd.client.PublishChain chain}, so the daemon refuses those behind a refused one. When all of them
+ * are answered, a new chain repeats them in order.
  */
 final class RecordReader {
     private static final Duration POLL = Duration.ofMillis(100);
@@ -39,6 +44,9 @@ final class RecordReader {
         /** Counts the accepted records. */
         private final long number;
 
+        /** Made once, because the ids by which a loop is recognized can change. */
+        private final Decision<Message> decision;
+
         private InboundRecord record;
         /** The connection that has read the record last. */
         private Source readBy;
@@ -46,7 +54,11 @@ final class RecordReader {
         /** Whether the engine has refused the record as a dead letter, so that only a reference to it is written. */
         private boolean isTooLarge;
 
-        private Pending(long number, InboundRecord record, Source readBy) {
+        /** Whether its last publish has begun a chain, so that no other record can be the cause of a refusal. */
+        private boolean beginsChain;
+
+        private Pending(long number, Decision<Message> decision, InboundRecord record, Source readBy) {
+            this.decision = decision;
             this.number = number;
             this.record = record;
             this.readBy = readBy;
@@ -65,7 +77,8 @@ final class RecordReader {
     private final SourceMapper mapper;
     private final MeshLimits limits;
     private final Engine engine;
-    private final Function<Message, CompletionStage<?>> publisher;
+    private final Supplier<Function<Message, CompletionStage<?>>> chains;
+    private final BooleanSupplier mayRead;
     private final Optional<EngineDeadLetters> deadLetters;
     private final Ledger ledger;
     private final RouteHealth health;
@@ -80,10 +93,18 @@ final class RecordReader {
     private final Backoff backoff = RouteThread.backoff();
     private long accepted;
     private long bytes;
-    /** Records that the mesh refuses, while there are no dead letters. Until they have passed, no other record is read. */
+    /** Records that have to be repeated, and those that were read behind them. Until they have passed, no other record is read. */
     private final Set<Pending> blocking = new HashSet<>();
     /** Those that wait for their next attempt. */
     private final Set<Pending> refused = new HashSet<>();
+
+    /** Null before the first publish of a chain. */
+    private Function<Message, CompletionStage<?>> chain;
+
+    private boolean isChainBroken;
+    private int unansweredPublishes;
+    /** The limit of unanswered repetitions. It begins at 1 and grows with each success, so that a mesh that stays full gets few in vain. */
+    private long allowedPublishes = 1;
 
     private long retryNs = System.nanoTime();
     /** When the route ends; 0 while it runs. Written by another thread. */
@@ -94,7 +115,8 @@ final class RecordReader {
             SourceMapper mapper,
             MeshLimits limits,
             Engine engine,
-            Function<Message, CompletionStage<?>> publisher,
+            Supplier<Function<Message, CompletionStage<?>>> chains,
+            BooleanSupplier mayRead,
             Optional<EngineDeadLetters> deadLetters,
             Ledger ledger,
             RouteHealth health) {
@@ -102,7 +124,8 @@ final class RecordReader {
         this.mapper = mapper;
         this.limits = limits;
         this.engine = engine;
-        this.publisher = publisher;
+        this.chains = chains;
+        this.mayRead = mayRead;
         this.deadLetters = deadLetters;
         this.ledger = ledger;
         this.health = health;
@@ -175,7 +198,9 @@ final class RecordReader {
     private int room() {
         boolean isFull = endNs != 0 || !blocking.isEmpty() || bytes >= settings.windowBytes();
         long begin = inFlight.isEmpty() ? accepted : oldest().number;
-        return isFull ? 0 : (int) Math.max(0, settings.windowMessages() - (accepted - begin));
+        return isFull || !mayRead.getAsBoolean()
+                ? 0
+                : (int) Math.max(0, settings.windowMessages() - (accepted - begin));
     }
 
     private void accept(Source source, InboundRecord record) {
@@ -199,26 +224,31 @@ final class RecordReader {
             source.confirm(record);
             return;
         }
-        Pending pending = new Pending(accepted++, record, source);
+        Pending pending = new Pending(accepted++, decision, record, source);
         inFlight.put(identity, pending);
         bytes += record.payload().length;
         ledger.inFlight(inFlight.size());
-        carry(pending, decision);
+        if (isChainBroken || !blocking.isEmpty()) {
+            holdBack(pending);
+        } else {
+            carry(pending);
+        }
     }
 
-    private void carry(Pending pending, Decision<Message> decision) {
-        if (decision instanceof Decision.Forward<Message> forward) {
+    private void carry(Pending pending) {
+        if (pending.decision instanceof Decision.Forward<Message> forward) {
             publish(pending, forward.value());
-        } else if (decision instanceof Decision.Reject<Message> reject) {
+        } else if (pending.decision instanceof Decision.Reject<Message> reject) {
             refused(pending, reject.problem());
         }
     }
 
     private void publish(Pending pending, Message message) {
+        pending.beginsChain = chain == null;
+        chain = chain == null ? chains.get() : chain;
+        unansweredPublishes++;
         try {
-            publisher
-                    .apply(message)
-                    .whenComplete((receipt, failure) -> outcomes.add(new Outcome(pending, failure, false)));
+            chain.apply(message).whenComplete((receipt, failure) -> outcomes.add(new Outcome(pending, failure, false)));
         } catch (RuntimeException e) {
             outcomes.add(new Outcome(pending, e, false));
         }
@@ -256,7 +286,9 @@ final class RecordReader {
 
     private void settle(Source source, Outcome outcome) {
         Pending pending = outcome.pending();
+        unansweredPublishes -= outcome.isDeadLetter() ? 0 : 1;
         if (outcome.failure() == null) {
+            allowedPublishes++;
             if (outcome.isDeadLetter()) {
                 ledger.deadLettered();
             } else {
@@ -272,11 +304,26 @@ final class RecordReader {
             deadLetters.ifPresent(EngineDeadLetters::close);
             pending.isTooLarge |= cause instanceof RefusedException && pending.readBy.keepsConfirmed();
             block(pending, "the dead letter was not stored: " + cause.getMessage());
-        } else if (cause instanceof NexusdException refusal && isFinal(refusal, pending.record)) {
+        } else {
+            onPublishFailed(pending, cause);
+        }
+    }
+
+    private void onPublishFailed(Pending pending, Throwable cause) {
+        boolean wasBroken = isChainBroken;
+        isChainBroken = true;
+        if (cause instanceof NexusdException refusal && isFinal(refusal, pending.record)) {
             refused(pending, refusal.getMessage());
+        } else if (!pending.beginsChain && (wasBroken || isTemporary(cause))) {
+            // The cause may be an earlier record, or the change to another daemon. The next attempt shows that.
+            holdBack(pending);
         } else {
             block(pending, String.valueOf(cause.getMessage()));
         }
+    }
+
+    private static boolean isTemporary(Throwable cause) {
+        return cause instanceof NexusdException refusal && refusal.isTemporary();
     }
 
     /** Whether the daemon will never accept a record. A full group or subscription gets room again, and a rate allows the record later. */
@@ -304,19 +351,36 @@ final class RecordReader {
 
     private void block(Pending pending, String problem) {
         health.blocked("record " + pending.record.position() + ": " + problem);
-        blocking.add(pending);
-        if (pending == oldest()) {
+        if (pending == oldest() || pending.beginsChain) {
             retryNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(backoff.nextMs());
         }
+        holdBack(pending);
+    }
+
+    private void holdBack(Pending pending) {
+        blocking.add(pending);
         refused.add(pending);
     }
 
-    /** Repeats one record at a time. Otherwise a later record would take the room that an earlier one has just missed. */
+    /** Repeats the waiting records in their order. */
     private void retry() {
-        if (!refused.isEmpty() && System.nanoTime() - retryNs >= 0) {
-            Pending oldest = oldest();
-            if (refused.remove(oldest)) {
-                carry(oldest, mapper.map(oldest.record));
+        if (isChainBroken && unansweredPublishes == 0) {
+            isChainBroken = false;
+            chain = null;
+            allowedPublishes = 1;
+        }
+        if (isChainBroken || refused.isEmpty() || System.nanoTime() - retryNs < 0) {
+            return;
+        }
+        for (Pending pending : inFlight.values()) {
+            if (unansweredPublishes >= allowedPublishes) {
+                return;
+            }
+            if (refused.remove(pending)) {
+                carry(pending);
+            }
+            if (refused.contains(pending)) {
+                return;
             }
         }
     }

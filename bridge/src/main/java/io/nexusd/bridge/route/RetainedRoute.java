@@ -2,6 +2,7 @@ package io.nexusd.bridge.route;
 
 import io.nexusd.bridge.engine.Engine;
 import io.nexusd.bridge.mapping.BridgeHeaders;
+import io.nexusd.bridge.mapping.MeshIds;
 import io.nexusd.bridge.mapping.MeshMessage;
 import io.nexusd.bridge.mapping.SinkMapper;
 import io.nexusd.bridge.mapping.Skipped;
@@ -49,7 +50,7 @@ public final class RetainedRoute implements Route, TableReader.Listener {
     private boolean willCompare;
 
     /** Starts the route. */
-    public RetainedRoute(BridgeSettings bridge, RouteSettings settings, Engine engine) {
+    public RetainedRoute(BridgeSettings bridge, RouteSettings settings, Engine engine, MeshIdentity mesh) {
         this.settings = settings;
         String name = bridge.bridge().name() + "/" + settings.name();
         thread = RouteThread.start(settings.name());
@@ -60,7 +61,7 @@ public final class RetainedRoute implements Route, TableReader.Listener {
         writer = new RecordWriter(
                 thread,
                 settings,
-                SinkMapper.of(bridge, settings),
+                SinkMapper.of(bridge, mesh, settings),
                 engine,
                 MeshDeadLetters.of(client, name, settings),
                 new TableWrites(),
@@ -78,7 +79,7 @@ public final class RetainedRoute implements Route, TableReader.Listener {
                 reading,
                 this);
         thread.execute(writer::open);
-        thread.execute(reader::start);
+        mesh.claim().thenRunAsync(reader::start, thread);
         thread.execute(() -> checkOverwritten(Optional.empty()));
     }
 
@@ -150,6 +151,9 @@ public final class RetainedRoute implements Route, TableReader.Listener {
     }
 
     private void onMessage(ReceivedMessage received) {
+        if (received.topic().startsWith(MeshIds.TOPICS)) {
+            return;
+        }
         // A present value must not outlast its client.
         if (!received.isRetained() || PresentValues.isMarked(received.id())) {
             ledger.matched();

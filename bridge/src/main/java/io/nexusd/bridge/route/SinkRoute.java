@@ -41,7 +41,7 @@ public final class SinkRoute implements Route {
     private boolean isReplaced;
 
     /** Starts the route. */
-    public SinkRoute(BridgeSettings bridge, RouteSettings settings, Engine engine) {
+    public SinkRoute(BridgeSettings bridge, RouteSettings settings, Engine engine, MeshIdentity mesh) {
         this.settings = settings;
         name = bridge.bridge().name() + "/" + settings.name();
         thread = RouteThread.start(settings.name());
@@ -52,7 +52,7 @@ public final class SinkRoute implements Route {
         writer = new RecordWriter(
                 thread,
                 settings,
-                SinkMapper.of(bridge, settings),
+                SinkMapper.of(bridge, mesh, settings),
                 engine,
                 MeshDeadLetters.of(client, name, settings),
                 RecordWriter.OtherWrites.IRRELEVANT,
@@ -60,6 +60,10 @@ public final class SinkRoute implements Route {
                 ledger,
                 writing);
         thread.execute(writer::open);
+        mesh.claim().thenRunAsync(this::begin, thread);
+    }
+
+    private void begin() {
         if (settings.group().isEmpty()) {
             findSubscription();
         } else {

@@ -18,10 +18,12 @@ public final class SourceRoute implements Route {
     private final Ledger ledger = new Ledger();
     private final RouteHealth health;
     private final NexusdClient client;
+    private final MeshIdentity mesh;
     private final RecordReader reader;
 
     /** Starts the route. */
-    public SourceRoute(BridgeSettings bridge, RouteSettings settings, Engine engine) {
+    public SourceRoute(BridgeSettings bridge, RouteSettings settings, Engine engine, MeshIdentity mesh) {
+        this.mesh = mesh;
         this.settings = settings;
         String name = bridge.bridge().name() + "/" + settings.name();
         thread = RouteThread.start(settings.name());
@@ -29,10 +31,11 @@ public final class SourceRoute implements Route {
         client = MeshClients.connect(bridge.daemon(), name, settings.windowMessages(), thread);
         reader = new RecordReader(
                 settings,
-                new SourceMapper(bridge.bridge(), settings),
+                new SourceMapper(bridge.bridge(), mesh, settings),
                 new MeshLimits(bridge.daemon().maxPayloadBytes()),
                 engine,
-                client::publishAsync,
+                () -> client.newChain()::publishAsync,
+                mesh::isRead,
                 settings.deadLetter().isEmpty()
                         ? Optional.empty()
                         : Optional.of(new EngineDeadLetters(name, settings, engine)),
@@ -43,7 +46,11 @@ public final class SourceRoute implements Route {
 
     @Override
     public RouteStatus status() {
-        return RouteStatus.of(settings, health.state(), client.connection(), ledger.balance());
+        boolean isWaiting = !mesh.isRead() && client.connection().isConnected();
+        RouteHealth.State state = isWaiting
+                ? new RouteHealth.State(RouteStatus.Phase.CONNECTING, "has not read the id of the mesh yet")
+                : health.state();
+        return RouteStatus.of(settings, state, client.connection(), ledger.balance());
     }
 
     @Override

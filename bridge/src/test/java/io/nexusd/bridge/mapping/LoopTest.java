@@ -25,7 +25,18 @@ class LoopTest {
 
     private record Link(String cluster, String engine) {
         Identity bridge() {
-            return new Identity("bridge-" + cluster + "-" + engine, cluster, 0);
+            return new Identity("bridge", "default", 0);
+        }
+
+        MeshIds mesh() {
+            return new Ids(cluster);
+        }
+    }
+
+    private record Ids(String own) implements MeshIds {
+        @Override
+        public boolean mayContain(String id) {
+            return id.equals(own);
         }
     }
 
@@ -63,6 +74,15 @@ class LoopTest {
         assertThat(arrivals).as("it ends").hasSizeLessThan(LIMIT);
     }
 
+    @Test
+    void shouldGoByTheClusterIdWhereOneSideLacksTheIdOfTheMesh() {
+        assertThat(Via.of("default/old").hasPassed("default", new Ids("1"))).isTrue();
+        assertThat(Via.of("default/new@2").hasPassed("default", MeshIds.UNKNOWN))
+                .isTrue();
+        assertThat(Via.of("other/new@1").hasPassed("default", new Ids("1"))).isFalse();
+        assertThat(Via.of("a@b/new@2").hasPassed("a@b", new Ids("2"))).isTrue();
+    }
+
     private void run(List<Link> links, int maxHops, Arrival first) {
         Deque<Arrival> queue = new ArrayDeque<>(List.of(first));
         while (!queue.isEmpty() && arrivals.size() < LIMIT) {
@@ -79,7 +99,7 @@ class LoopTest {
     }
 
     private static void write(Link link, int maxHops, Arrival message, Consumer<Arrival> next) {
-        SinkMapper mapper = new SinkMapper(link.bridge(), Routes.sink("#", "{topic}", maxHops));
+        SinkMapper mapper = new SinkMapper(link.bridge(), link.mesh(), Routes.sink("#", "{topic}", maxHops));
         MeshMessage received = new MeshMessage("id", message.name(), new byte[0], "", "", message.headers(), 0, "node");
         if (mapper.map(received) instanceof Decision.Forward<OutboundRecord> forward) {
             next.accept(new Arrival(
@@ -88,7 +108,7 @@ class LoopTest {
     }
 
     private static void read(Link link, int maxHops, Arrival record, Consumer<Arrival> next) {
-        SourceMapper mapper = new SourceMapper(link.bridge(), Routes.source(">", "{topic}", maxHops));
+        SourceMapper mapper = new SourceMapper(link.bridge(), link.mesh(), Routes.source(">", "{topic}", maxHops));
         InboundRecord read = new InboundRecord(record.name(), "0", 1, "", new byte[0], record.headers(), 0);
         if (mapper.map(read) instanceof Decision.Forward<Message> forward) {
             next.accept(new Arrival(
@@ -98,7 +118,7 @@ class LoopTest {
 
     @Test
     void shouldLeaveOutADeadLetterOnlyOnItsOwnTopic() {
-        SinkMapper mapper = new SinkMapper(new Identity("b", "A", 0), Routes.sink("#", "{topic}", 1));
+        SinkMapper mapper = new SinkMapper(new Identity("b", "A", 0), MeshIds.UNKNOWN, Routes.sink("#", "{topic}", 1));
         Map<String, String> headers = Map.of(BridgeHeaders.DEAD_LETTER_ROUTE, "b/route");
 
         assertThat(mapper.map(new MeshMessage("1", "dead/letters", new byte[0], "", "", headers, 0, "node")))
@@ -110,10 +130,10 @@ class LoopTest {
     @Test
     void shouldForwardWhatAHandlerPublishesWithTheHeadersOfABridgedMessage() {
         Identity bridge = new Identity("b", "A", 0);
-        Decision<Message> read = new SourceMapper(bridge, Routes.source(">", "{topic}", 1))
+        Decision<Message> read = new SourceMapper(bridge, MeshIds.UNKNOWN, Routes.source(">", "{topic}", 1))
                 .map(new InboundRecord("orders", "0", 1, "", new byte[0], Map.of(), 0));
         Map<String, String> headers = ((Decision.Forward<Message>) read).value().headers();
-        SinkMapper sink = new SinkMapper(bridge, Routes.sink("#", "{topic}", 1));
+        SinkMapper sink = new SinkMapper(bridge, MeshIds.UNKNOWN, Routes.sink("#", "{topic}", 1));
 
         assertThat(sink.map(new MeshMessage("1", "orders", new byte[0], "", "", headers, 0, "node")))
                 .isEqualTo(new Decision.Skip<>(Skipped.LOOP));

@@ -10,6 +10,7 @@ import io.nexusd.bridge.engine.OutboundRecord;
 import io.nexusd.bridge.engine.Sink;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.engine.Table;
+import io.nexusd.bridge.mapping.MeshIds;
 import io.nexusd.bridge.mapping.MeshLimits;
 import io.nexusd.bridge.mapping.Routes;
 import io.nexusd.bridge.mapping.SourceMapper;
@@ -32,7 +33,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -132,11 +135,23 @@ class RecordReaderTest {
         Optional<EngineDeadLetters> letters = settings.deadLetter().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new EngineDeadLetters("bridge/route", settings, engine));
-        SourceMapper mapper = new SourceMapper(new Identity("bridge", "default", 0), settings);
+        SourceMapper mapper = new SourceMapper(new Identity("bridge", "default", 0), MeshIds.UNKNOWN, settings);
         MeshLimits limits = new MeshLimits(maxPayloadBytes);
-        reader = new RecordReader(settings, mapper, limits, engine, this::publish, letters, ledger, health);
+        reader =
+                new RecordReader(settings, mapper, limits, engine, this::newChain, () -> true, letters, ledger, health);
         thread = new Thread(reader::run);
         thread.start();
+    }
+
+    private Function<Message, CompletionStage<?>> newChain() {
+        AtomicBoolean isBroken = new AtomicBoolean();
+        return message -> {
+            CompletionStage<?> outcome = isBroken.get()
+                    ? CompletableFuture.failedFuture(Refusals.postponed("the chain is broken"))
+                    : publish(message);
+            isBroken.set(outcome.toCompletableFuture().isCompletedExceptionally());
+            return outcome;
+        };
     }
 
     private CompletionStage<?> publish(Message message) {
@@ -195,6 +210,29 @@ class RecordReaderTest {
         // The group gets room just after it has refused the first record for the second time.
         lacksRoom = number -> number == 0 ? attempts.incrementAndGet() <= 2 : attempts.get() < 2;
         start(Routes.withoutDeadLetters(Routes.source(">", "x", 1)));
+        await().atMost(PATIENCE).until(() -> confirmed.size() == RECORDS);
+        assertThat(published).as("seed %d", seed).hasSize(RECORDS).isSorted();
+    }
+
+    @Test
+    void shouldKeepTheOrderWhenSingleRecordsAreRefused() {
+        refusal = Refusals.of(GrpcStatus.RESOURCE_EXHAUSTED, "the group is full");
+        Set<Integer> seen = ConcurrentHashMap.newKeySet();
+        lacksRoom = number -> number % 150 == 5 && seen.add(number);
+        start(Routes.source(">", "x", 1));
+        await().atMost(PATIENCE).until(() -> confirmed.size() == RECORDS);
+        assertThat(published).as("seed %d", seed).hasSize(RECORDS).isSorted();
+    }
+
+    @Test
+    void shouldRepeatRecordsWithoutWaitingForEachAnswer() {
+        refusal = Refusals.of(GrpcStatus.RESOURCE_EXHAUSTED, "the group is full");
+        AtomicBoolean isFull = new AtomicBoolean(true);
+        lacksRoom = _ -> isFull.getAndSet(false);
+        answer = new CompletableFuture<>();
+        start(Routes.source(">", "x", 1));
+        await().atMost(PATIENCE).until(() -> published.contains(19));
+        answer.complete(null);
         await().atMost(PATIENCE).until(() -> confirmed.size() == RECORDS);
         assertThat(published).as("seed %d", seed).hasSize(RECORDS).isSorted();
     }

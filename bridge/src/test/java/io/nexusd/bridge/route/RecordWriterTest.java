@@ -2,6 +2,7 @@ package io.nexusd.bridge.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.bridge.mapping.MeshIds;
 import io.nexusd.bridge.mapping.MeshMessage;
 import io.nexusd.bridge.mapping.Routes;
 import io.nexusd.bridge.mapping.SinkMapper;
@@ -44,7 +45,7 @@ class RecordWriterTest {
         return new RecordWriter(
                 thread,
                 settings,
-                new SinkMapper(BRIDGE, settings),
+                new SinkMapper(BRIDGE, MeshIds.UNKNOWN, settings),
                 engine,
                 letters,
                 RecordWriter.OtherWrites.IRRELEVANT,

@@ -27,13 +27,26 @@ final class ScriptedDaemon implements AutoCloseable {
     private final Vertx vertx = Vertx.vertx();
     private final int port;
     private Route route;
+    private MeshIdentity mesh;
 
     ScriptedDaemon(Handler<HttpServerRequest> script) {
         port = vertx.createHttpServer()
-                .requestHandler(script)
+                .requestHandler(request -> serve(request, script))
                 .listen(0, "127.0.0.1")
                 .await()
                 .actualPort();
+    }
+
+    /** Denies the id of the mesh, without which a route has to work too. */
+    private static void serve(HttpServerRequest request, Handler<HttpServerRequest> script) {
+        if (request.path().endsWith("/WatchRetained")) {
+            request.response()
+                    .putHeader("content-type", "application/grpc")
+                    .putHeader("grpc-status", "7")
+                    .end();
+        } else {
+            script.handle(request);
+        }
     }
 
     /** Starts a route for {@code a/#} with the direction {@code sink} or {@code retained}. */
@@ -48,9 +61,10 @@ final class ScriptedDaemon implements AutoCloseable {
                 .orElseThrow()
                 .settings();
         RouteSettings settings = bridge.routes().get("route");
+        mesh = new MeshIdentity(bridge);
         route = direction.equals("sink")
-                ? new SinkRoute(bridge, settings, engine)
-                : new RetainedRoute(bridge, settings, engine);
+                ? new SinkRoute(bridge, settings, engine, mesh)
+                : new RetainedRoute(bridge, settings, engine, mesh);
         return route;
     }
 
@@ -69,6 +83,7 @@ final class ScriptedDaemon implements AutoCloseable {
     public void close() {
         if (route != null) {
             route.close(Duration.ZERO).toCompletableFuture().join();
+            mesh.close().toCompletableFuture().join();
         }
         vertx.close().await();
     }

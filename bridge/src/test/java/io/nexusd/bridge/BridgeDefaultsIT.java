@@ -1,0 +1,192 @@
+package io.nexusd.bridge;
+
+import static io.nexusd.testkit.TestBridge.ledger;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.nats.client.Connection;
+import io.nats.client.impl.Headers;
+import io.nexusd.bridge.mapping.MeshIds;
+import io.nexusd.client.NexusdClient;
+import io.nexusd.client.ReceivedMessage;
+import io.nexusd.client.Subscribe;
+import io.nexusd.testkit.NatsServer;
+import io.nexusd.testkit.TestBridge;
+import io.nexusd.testkit.TestDaemon;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Loops and order with the default names of cluster and bridge. */
+class BridgeDefaultsIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final String SINK = "routes.out: {topics: [{from: 'chat/+', to: 'all.{1}'}]}\n";
+    private static final String SOURCE = "routes.%s: {direction: source, topics: [{from: 'all.*', to: 'chat/{1}'}]}\n";
+
+    @TempDir
+    Path directory;
+
+    private NatsServer nats;
+
+    @BeforeEach
+    void start() {
+        nats = new NatsServer(directory.resolve("nats"));
+        nats.addStream("ALL", "all.>");
+    }
+
+    @AfterEach
+    void stop() {
+        if (nats != null) {
+            nats.close();
+        }
+    }
+
+    private TestDaemon bridge(TestDaemon daemon, String routes) throws Exception {
+        return new TestBridge(Files.createTempDirectory(directory, "bridge"), "bridge", daemon, "default")
+                .configure("engines.nats.servers: " + nats.address() + "\n" + routes)
+                .start();
+    }
+
+    private static NexusdClient connect(TestDaemon daemon) {
+        return NexusdClient.connect(daemon.address() + ":" + daemon.appPort());
+    }
+
+    private static List<String> texts(NexusdClient client) {
+        List<String> received = new CopyOnWriteArrayList<>();
+        client.subscribe("chat/+", message -> received.add(message.text().strip()));
+        return received;
+    }
+
+    /** Stores a record of another program behind those that are there, and waits until it has arrived. */
+    private void awaitEnd(int recordsBefore, List<List<String>> receivers) throws Exception {
+        await().atMost(PATIENCE).until(() -> nats.size("ALL") == recordsBefore);
+        try (Connection connection = nats.connect()) {
+            connection.jetStream().publish("all.x", bytes("end"));
+        }
+        await().atMost(PATIENCE).until(() -> receivers.stream().allMatch(texts -> texts.contains("end")));
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void shouldCarryMessagesBetweenTwoMeshesWithOneName() throws Exception {
+        try (TestDaemon east = TestBridge.startDaemon();
+                TestDaemon west = TestBridge.startDaemon();
+                NexusdClient inEast = connect(east);
+                NexusdClient inWest = connect(west);
+                TestDaemon ofEast = bridge(east, SINK + SOURCE.formatted("east"));
+                TestDaemon ofWest = bridge(west, SINK + SOURCE.formatted("west"))) {
+            ofEast.awaitReady();
+            ofWest.awaitReady();
+            List<String> atEast = texts(inEast);
+            List<String> atWest = texts(inWest);
+
+            inEast.publish("chat/x", "from east");
+            inWest.publish("chat/x", "from west");
+
+            awaitEnd(2, List.of(atEast, atWest));
+            assertThat(atEast).containsExactlyInAnyOrder("from east", "from west", "end");
+            assertThat(atWest).containsExactlyInAnyOrder("from east", "from west", "end");
+        }
+    }
+
+    @Test
+    void shouldRecognizeOwnRecordsInAnotherBridgeAfterARestartOfEverything() throws Exception {
+        TestDaemon.Builder server = TestDaemon.onLoopback("bridged")
+                .environment("NEXUSD_DATA_DIR", directory.resolve("data").toString());
+        try (TestDaemon daemon = server.start().awaitServing();
+                NexusdClient client = connect(daemon);
+                TestDaemon writer = bridge(daemon, SINK)) {
+            writer.awaitReady();
+            client.publish("chat/x", "own");
+            await().atMost(PATIENCE).until(() -> nats.size("ALL") == 1);
+            writer.kill();
+            daemon.kill();
+        }
+        try (Connection connection = nats.connect()) {
+            connection.jetStream().publish("all.x", new Headers().put("nexusd-via", "default/bridge"), bytes("of 0.6"));
+        }
+        try (TestDaemon daemon = server.start().awaitServing();
+                NexusdClient client = connect(daemon)) {
+            List<String> received = texts(client);
+            String source = SOURCE.formatted("in").replace("direction:", "start: earliest, direction:");
+            try (TestDaemon reader = bridge(daemon, source)) {
+                awaitEnd(2, List.of(received));
+                assertThat(received).containsExactly("end");
+                assertThat(ledger(reader, "in").getJsonObject("skipped").getLong("loop"))
+                        .isEqualTo(2);
+            }
+        }
+    }
+
+    @Test
+    void shouldGiveAMeshThatHasLostItsStateItsIdAgain() throws Exception {
+        try (TestDaemon first = TestBridge.startDaemon();
+                TestDaemon second = TestBridge.startDaemon();
+                NexusdClient atFirst = connect(first);
+                NexusdClient atSecond = connect(second)) {
+            String addresses = Stream.of(first, second)
+                    .map(daemon -> daemon.address() + ":" + daemon.appPort())
+                    .collect(Collectors.joining(","));
+            try (TestDaemon bridge = new TestBridge(directory, "bridge", addresses, "default")
+                    .configure("engines.nats.servers: " + nats.address() + "\n" + SINK)
+                    .start()) {
+                bridge.awaitReady();
+                List<String> ids = ids(atFirst);
+                assertThat(ids).hasSize(1);
+                first.kill();
+                await().atMost(PATIENCE).until(() -> ids(atSecond).equals(ids));
+            }
+        }
+    }
+
+    private static List<String> ids(NexusdClient client) {
+        return client.listRetained(MeshIds.TOPICS + "+").stream()
+                .map(ReceivedMessage::topic)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLetNoRecordOvertakeOneThatAFullGroupHasRefused(boolean hasOrderKey) throws Exception {
+        int records = 300;
+        try (Connection connection = nats.connect()) {
+            for (int i = 0; i < records; i++) {
+                // A small record fits where a large one does not.
+                Headers headers = hasOrderKey ? new Headers().put("nexusd-order-key", "k") : new Headers();
+                connection.jetStream().publish("all.x", headers, bytes(i + " ".repeat(i % 10 == 0 ? 8000 : 0)));
+            }
+        }
+        CompletableFuture<Void> mayWork = new CompletableFuture<>();
+        try (TestDaemon daemon = TestDaemon.onLoopback("bridged")
+                        .environment("NEXUSD_DATA_DIR", "memory")
+                        .environment("NEXUSD_JOBS_BACKLOG_BYTES", "64K")
+                        .start()
+                        .awaitServing();
+                NexusdClient client = connect(daemon)) {
+            List<String> received = texts(client);
+            client.subscribe(Subscribe.to("chat/+").group("workers").acknowledged(), job -> mayWork.join());
+            String source = SOURCE.formatted("in").replace("direction:", "start: earliest, direction:");
+            try (TestDaemon bridge = bridge(daemon, source)) {
+                bridge.awaitLogged("jobs.backlog-bytes");
+                mayWork.complete(null);
+                await().atMost(PATIENCE).until(() -> received.size() >= records);
+                assertThat(received).isEqualTo(BridgeFixture.numbers(0, records));
+            }
+        }
+    }
+}
