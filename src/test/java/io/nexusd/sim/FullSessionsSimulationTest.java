@@ -4,12 +4,15 @@ import static io.netty.handler.codec.mqtt.MqttConnectReturnCode.CONNECTION_ACCEP
 import static io.nexusd.sim.GrpcClient.numbers;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.proto.sidecar.AckMode;
+import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
@@ -114,6 +117,22 @@ class FullSessionsSimulationTest {
         assertThat(sim.node(0).view("/api/v1/health").encode()).contains("whose publishers are refused");
         assertGets(sim, node, durable("my *index", "t/#"), confirmed);
         sim.await("room", () -> refusal(publisher, "t/a", "m").isEmpty());
+    }
+
+    @Test
+    void shouldLetNoJobOvertakeOneWithItsKeyThatAFullSubscriptionHasRefused() {
+        Simulation sim = mesh(2).declare("workers", "+/job").up();
+        leaveDurable(sim, 0, durable("index", "t/#"));
+        GrpcClient publisher = sim.node(0).client();
+        fill(publisher, "t/a");
+        PublishRequest.Builder job = PublishRequest.newBuilder().putHeaders(JobHeaders.ORDER_KEY, "k");
+
+        assertThatThrownBy(() -> publisher.publish(job.setTopic("t/job"))).hasMessageContaining("'index'");
+        assertThatThrownBy(() -> publisher.publish(job.setTopic("u/job")))
+                .hasMessageContaining("an earlier job with this order key was refused");
+
+        sim.run(ofSeconds(2));
+        assertThat(publisher.publish(job.setTopic("u/job")).getSuccess()).isTrue();
     }
 
     @Test

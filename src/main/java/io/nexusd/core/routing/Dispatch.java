@@ -227,6 +227,22 @@ final class Dispatch {
         if (!chains.admit(options.resendId())) {
             return Optional.of(new Refused(index, PublishChains.BROKEN, Refused.Cause.POSTPONED));
         }
+        return options.orderKey().isEmpty() || !mayBeJob(accepted, plan, options, refusesAll)
+                ? ownRefusal(accepted, plan, options, refusesAll, index)
+                : backlogs.keepingOrder(
+                        plan, accepted, options, index, () -> ownRefusal(accepted, plan, options, refusesAll, index));
+    }
+
+    private static boolean mayBeJob(Envelope accepted, JobPlan plan, JobOptions options, boolean refusesAll) {
+        return !plan.isEmpty()
+                || refusesAll
+                || ((options.needsGroup() || options.isKeyed())
+                        && !"false".equals(accepted.headers().get(JobHeaders.REQUIRE_JOB)));
+    }
+
+    /** The refusal of a publish that does not depend on the refusal of an earlier one. */
+    private Optional<Refused> ownRefusal(
+            Envelope accepted, JobPlan plan, JobOptions options, boolean refusesAll, int index) {
         if (shutOut.isPresent()) {
             return Optional.of(new Refused(index, shutOut.get(), Refused.Cause.SHUT_OUT));
         }
@@ -234,11 +250,9 @@ final class Dispatch {
         if (full.isPresent()) {
             return Optional.of(new Refused(index, full.get(), Refused.Cause.NO_ROOM));
         }
-        boolean mayNeedGroup = (options.needsGroup() || options.isKeyed())
-                && !"false".equals(accepted.headers().get(JobHeaders.REQUIRE_JOB));
-        Optional<Refused> refusal = plan.isEmpty() && !refusesAll && !mayNeedGroup
-                ? Optional.empty()
-                : backlogs.refusal(plan, accepted, options, index);
+        Optional<Refused> refusal = mayBeJob(accepted, plan, options, refusesAll)
+                ? backlogs.refusal(plan, accepted, options, index)
+                : Optional.empty();
         if (isEarly
                 && refusal.isEmpty()
                 && plan.takers().isEmpty()

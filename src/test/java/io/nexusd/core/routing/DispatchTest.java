@@ -24,6 +24,7 @@ import io.nexusd.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class DispatchTest {
@@ -76,6 +77,16 @@ class DispatchTest {
                 @Override
                 public Optional<Routing.Refused> refusal(
                         JobPlan plan, Envelope envelope, JobOptions options, int index) {
+                    throw new AssertionError("no message is a job");
+                }
+
+                @Override
+                public Optional<Routing.Refused> keepingOrder(
+                        JobPlan plan,
+                        Envelope envelope,
+                        JobOptions options,
+                        int index,
+                        Supplier<Optional<Routing.Refused>> check) {
                     throw new AssertionError("no message is a job");
                 }
 

@@ -6,6 +6,7 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.JobOptions;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The backlogs of the groups whose workers pull jobs. */
 public interface Backlogs {
@@ -23,6 +24,10 @@ public interface Backlogs {
 
     /** The refusal of the message with this index; empty if it may be published. */
     Optional<Refused> refusal(JobPlan plan, Envelope envelope, JobOptions options, int index);
+
+    /** The refusal of a job behind a refused job with its order key, or else the result of {@code check}, which then stops the next jobs. */
+    Optional<Refused> keepingOrder(
+            JobPlan plan, Envelope envelope, JobOptions options, int index, Supplier<Optional<Refused>> check);
 
     /** Makes jobs of the numbered message with this index in the batch. */
     void add(JobPlan plan, Envelope envelope, JobOptions options, boolean hasOtherReceivers, int index, JobBatch batch);

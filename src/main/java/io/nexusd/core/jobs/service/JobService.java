@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Connects the {@link JobNode} to publishers, sessions and the drain. Lives on the event loop of the router. */
 public final class JobService implements NoteExchange.Protocol, Backlogs {
@@ -317,10 +318,10 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     }
 
     @Override
-    public Optional<Routing.Refused> refusal(JobPlan plan, Envelope envelope, JobOptions options, int index) {
-        if (plan.isEmpty() && !refusesAll() && !needsGroup(envelope, options)) {
-            // It is no job, so a refused job with its key does not hold it back.
-            return Optional.empty();
+    public Optional<Routing.Refused> keepingOrder(
+            JobPlan plan, Envelope envelope, JobOptions options, int index, Supplier<Optional<Routing.Refused>> check) {
+        if (isNoJob(plan, envelope, options)) {
+            return check.get();
         }
         KeyFences fences = node.submitter().fences();
         Optional<Acceptance.Refusal> fenced = fences.check(envelope, options);
@@ -328,7 +329,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
             return Optional.of(new Routing.Refused(
                     index, fenced.get().reason(), fenced.get().cause()));
         }
-        Optional<Routing.Refused> refusal = ownRefusal(plan, envelope, options, index);
+        Optional<Routing.Refused> refusal = check.get();
         if (refusal.isPresent()) {
             fences.onRefused(
                     envelope,
@@ -338,12 +339,20 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         return refusal;
     }
 
+    private boolean isNoJob(JobPlan plan, Envelope envelope, JobOptions options) {
+        return plan.isEmpty() && !refusesAll() && !needsGroup(envelope, options);
+    }
+
     /** An id or a key shows that the message is meant as a job, unless a plain subscriber takes it. */
     private boolean needsGroup(Envelope envelope, JobOptions options) {
         return options.needsGroup() || (options.isKeyed() && !hasOtherReceivers(envelope, List.of()));
     }
 
-    private Optional<Routing.Refused> ownRefusal(JobPlan plan, Envelope envelope, JobOptions options, int index) {
+    @Override
+    public Optional<Routing.Refused> refusal(JobPlan plan, Envelope envelope, JobOptions options, int index) {
+        if (isNoJob(plan, envelope, options)) {
+            return Optional.empty();
+        }
         if (node.submitter().hasNoServer() || (plan.takers().isEmpty() && mayBeUnknownJob(envelope))) {
             return Optional.of(new Routing.Refused(index, Submitter.NO_SERVER, Cause.POSTPONED));
         }

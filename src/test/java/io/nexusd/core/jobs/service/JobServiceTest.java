@@ -216,7 +216,7 @@ class JobServiceTest {
         JobOptions options = JobOptions.of(message);
         router.run(() -> {
             JobPlan plan = jobs.plan(message, options);
-            batch.refusal = jobs.refusal(plan, message, options, 0);
+            batch.refusal = jobs.keepingOrder(plan, message, options, 0, () -> jobs.refusal(plan, message, options, 0));
             if (batch.refusal.isEmpty()) {
                 jobs.add(plan, message, options, routes.hasSubscribers, 0, batch);
                 jobs.track(batch);
