@@ -4,7 +4,7 @@
 bridge:
   # Name of this bridge in logs, in the lists of clients, and in the header nexusd-via. Letters, digits, '_' and single '-'.
   name: bridge
-  # The cluster.id of the daemon. With the id that the bridge keeps in the mesh, it is used to recognize loops.
+  # The cluster.id of the daemon. Loops are recognized by it, and for the default also by an id that the bridge keeps in the mesh.
   cluster: default
   # Time limit for messages in flight when the bridge stops or a route changes, 0 to 3600000 ms.
   drain-timeout-ms: 10000

@@ -105,7 +105,7 @@ public final class Bridge {
         }
         settings.routes().forEach((name, route) -> {
             if (!next.containsKey(name)) {
-                mesh = mesh == null ? new MeshIdentity(settings) : mesh;
+                mesh = mesh == null ? MeshIdentity.of(settings) : mesh;
                 Engine engine = Engines.create(settings.engines().get(route.engine()));
                 Route work =
                         switch (route.direction()) {

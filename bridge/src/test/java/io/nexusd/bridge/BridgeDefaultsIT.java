@@ -54,7 +54,11 @@ class BridgeDefaultsIT {
     }
 
     private TestDaemon bridge(TestDaemon daemon, String routes) throws Exception {
-        return new TestBridge(Files.createTempDirectory(directory, "bridge"), "bridge", daemon, "default")
+        return bridge(daemon, "default", routes);
+    }
+
+    private TestDaemon bridge(TestDaemon daemon, String cluster, String routes) throws Exception {
+        return new TestBridge(Files.createTempDirectory(directory, "bridge"), "bridge", daemon, cluster)
                 .configure("engines.nats.servers: " + nats.address() + "\n" + routes)
                 .start();
     }
@@ -151,6 +155,22 @@ class BridgeDefaultsIT {
                 first.kill();
                 await().atMost(PATIENCE).until(() -> ids(atSecond).equals(ids));
             }
+        }
+    }
+
+    @Test
+    void shouldRecognizeAMeshWithANameWithoutAnId() throws Exception {
+        try (TestDaemon daemon = TestBridge.startDaemon();
+                NexusdClient client = connect(daemon);
+                TestDaemon bridge = bridge(daemon, "shop", SINK + SOURCE.formatted("in"))) {
+            bridge.awaitReady();
+            List<String> received = texts(client);
+
+            client.publish("chat/x", "own");
+
+            awaitEnd(1, List.of(received));
+            assertThat(received).containsExactly("own", "end");
+            assertThat(ids(client)).isEmpty();
         }
     }
 

@@ -24,6 +24,7 @@ import io.nexusd.model.Endpoint;
 import io.nexusd.model.Settings.App;
 import io.nexusd.model.Settings.Format;
 import io.nexusd.model.Settings.Level;
+import io.nexusd.model.Settings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -49,8 +50,8 @@ final class BridgeKeys {
                     "bridge.cluster",
                     ValueTypes.visible(128),
                     BRIDGE,
-                    "The cluster.id of the daemon. With the id that the bridge keeps in the mesh, it is used to recognize loops.")
-            .defaultsTo("default")
+                    "The cluster.id of the daemon. Loops are recognized by it, and for the default also by an id that the bridge keeps in the mesh.")
+            .defaultsTo(Settings.Cluster.UNNAMED)
             .environment("CLUSTER_ID");
     static final Key<Integer> DRAIN_TIMEOUT_MS = Key.of(
                     "bridge.drain-timeout-ms",

@@ -1,7 +1,7 @@
 package io.nexusd.bridge.mapping;
 
 /**
- * The ids that tell a mesh from others with the same cluster id. Each is a retained message of the mesh. Bridges that start together may each
+ * The ids that tell a mesh from others with the default cluster id. Each is a retained message of the mesh. Bridges that start together may each
  * create one, so a mesh can have several. Thread-safe.
  */
 public interface MeshIds {

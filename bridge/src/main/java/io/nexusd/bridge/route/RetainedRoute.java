@@ -61,7 +61,7 @@ public final class RetainedRoute implements Route, TableReader.Listener {
         writer = new RecordWriter(
                 thread,
                 settings,
-                SinkMapper.of(bridge, mesh, settings),
+                SinkMapper.of(bridge, mesh.ids(), settings),
                 engine,
                 MeshDeadLetters.of(client, name, settings),
                 new TableWrites(),

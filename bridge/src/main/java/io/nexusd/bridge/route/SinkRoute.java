@@ -52,7 +52,7 @@ public final class SinkRoute implements Route {
         writer = new RecordWriter(
                 thread,
                 settings,
-                SinkMapper.of(bridge, mesh, settings),
+                SinkMapper.of(bridge, mesh.ids(), settings),
                 engine,
                 MeshDeadLetters.of(client, name, settings),
                 RecordWriter.OtherWrites.IRRELEVANT,

@@ -31,7 +31,7 @@ public final class SourceRoute implements Route {
         client = MeshClients.connect(bridge.daemon(), name, settings.windowMessages(), thread);
         reader = new RecordReader(
                 settings,
-                new SourceMapper(bridge.bridge(), mesh, settings),
+                new SourceMapper(bridge.bridge(), mesh.ids(), settings),
                 new MeshLimits(bridge.daemon().maxPayloadBytes()),
                 engine,
                 () -> client.newChain()::publishAsync,

@@ -61,7 +61,7 @@ final class ScriptedDaemon implements AutoCloseable {
                 .orElseThrow()
                 .settings();
         RouteSettings settings = bridge.routes().get("route");
-        mesh = new MeshIdentity(bridge);
+        mesh = MeshIdentity.of(bridge);
         route = direction.equals("sink")
                 ? new SinkRoute(bridge, settings, engine, mesh)
                 : new RetainedRoute(bridge, settings, engine, mesh);
