@@ -6,6 +6,11 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.handler.codec.mqtt.MqttFixedHeader;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttQoS;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.model.Endpoint;
@@ -59,10 +64,19 @@ class MirrorSimulationTest {
 
     /** Both sessions continue on a node, and get exactly these messages. */
     private static void assertGets(Simulation sim, int node, List<String> expected) {
+        assertGets(sim, node, expected, true);
+    }
+
+    /** The same after a restart of the keeper, which cannot know what its mirror has missed. The device has to subscribe again. */
+    private static void assertGetsFromOutdatedMirror(Simulation sim, int node, List<String> expected) {
+        assertGets(sim, node, expected, false);
+    }
+
+    private static void assertGets(Simulation sim, int node, List<String> expected, boolean isPresent) {
         GrpcClient client = sim.grpc(sim.node(node));
         GrpcSubscription index = client.subscribe(durable()).awaitMessages(expected.size());
         MqttDevice valve = sim.mqtt(node);
-        assertThat(valve.connect("valve").isSessionPresent()).isTrue();
+        assertThat(valve.connect("valve").isSessionPresent()).isEqualTo(isPresent);
         sim.await("the messages of the device", () -> valve.texts().size() >= expected.size());
         sim.run(ofSeconds(15));
         assertThat(trimmed(index.payloads())).isEqualTo(expected);
@@ -157,7 +171,7 @@ class MirrorSimulationTest {
         sim.up();
         sim.run(ofSeconds(5));
 
-        assertGets(sim, 0, numbers(0, 50));
+        assertGetsFromOutdatedMirror(sim, 0, numbers(0, 50));
     }
 
     @Test
@@ -171,7 +185,7 @@ class MirrorSimulationTest {
         sim.up();
         sim.run(ofSeconds(5));
 
-        assertGets(sim, 0, numbers(0, 50));
+        assertGetsFromOutdatedMirror(sim, 0, numbers(0, 50));
     }
 
     @Test
@@ -297,6 +311,107 @@ class MirrorSimulationTest {
         sim.run(ofSeconds(1));
 
         assertThat(valve.texts()).containsExactly("0");
+    }
+
+    @ParameterizedTest(name = "clean start: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldSayThatASessionIsNewIfItsFirstFiltersWereOnALostDisk(boolean isClean) {
+        Simulation sim = mesh(2).up();
+        leaveSessions(sim);
+        MqttDevice pump = sim.mqtt(0);
+        pump.connect(MqttDevice.session("pump", ofMinutes(60)).cleanSession(isClean));
+        sim.isolate(1);
+        pump.subscribe("t");
+
+        sim.node(0).loseDisk();
+        sim.heal();
+
+        assertThat(sim.mqtt(1).connect("pump").isSessionPresent()).isFalse();
+    }
+
+    /** The CONNACK waits for the keeper, so the time for the first filters must not count from the CONNECT. */
+    @Test
+    void shouldAwaitTheFirstFiltersAfterALateConnack() {
+        Simulation sim = mesh(2).up();
+        leaveSessions(sim);
+        sim.node(1).disk().setLatency(ofSeconds(2));
+        MqttDevice pump = sim.mqtt(0);
+        pump.connect("pump");
+        sim.run(ofMillis(600));
+        sim.isolate(1);
+        pump.subscribe("t");
+
+        sim.node(0).loseDisk();
+        sim.node(1).disk().setLatency(ofMillis(1));
+        sim.heal();
+        sim.run(ofSeconds(30));
+
+        assertThat(sim.mqtt(1).connect("pump").isSessionPresent()).isFalse();
+    }
+
+    @Test
+    void shouldContinueTheSessionOfADeviceThatOnlyPublishes() {
+        Simulation sim = mesh(2).up();
+        MqttDevice meter = sim.mqtt(0);
+        meter.connect("meter");
+        meter.publish("t", "0");
+        sim.run(ofSeconds(3));
+
+        sim.node(0).loseDisk();
+
+        assertThat(sim.mqtt(1).connect("meter").isSessionPresent()).isTrue();
+    }
+
+    @ParameterizedTest(name = "after a drain of the keeper: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldHaveADeviceSubscribeAgainIfItsMirrorIsOutdated(boolean drains) {
+        Simulation sim = mesh(2).up();
+        leaveSessions(sim);
+        publish(sim.node(0), 0, 5, 0);
+        sim.node(1).kill();
+        MqttDevice valve = sim.mqtt(0);
+        valve.connect("valve");
+        valve.subscribe("added");
+
+        sim.node(0).loseDisk();
+        sim.up();
+        sim.run(ofSeconds(5));
+        if (drains) {
+            sim.node(1).stop();
+        }
+
+        MqttDevice returned = sim.mqtt(0);
+        assertThat(returned.connect("valve").isSessionPresent()).isFalse();
+        sim.untilAsserted(() -> assertThat(returned.texts()).isEqualTo(numbers(0, 5)));
+        returned.disconnect();
+        assertThat(sim.mqtt(0).connect("valve").isSessionPresent()).isTrue();
+    }
+
+    @Test
+    void shouldNotTakeAPublishForTheRepetitionOfOneInAnOutdatedMirror() {
+        Simulation sim = mesh(2).up();
+        MqttDevice meter = sim.mqtt(0);
+        meter.connect("meter");
+        meter.exchange(MqttDevice.message("t", "first", 2, 7).build(), MqttMessageType.PUBREC);
+        sim.run(ofSeconds(3));
+        sim.node(1).kill();
+        meter.exchange(
+                new MqttMessage(
+                        new MqttFixedHeader(MqttMessageType.PUBREL, false, MqttQoS.AT_LEAST_ONCE, false, 0),
+                        MqttMessageIdVariableHeader.from(7)),
+                MqttMessageType.PUBCOMP);
+
+        sim.node(0).loseDisk();
+        sim.up();
+        sim.run(ofSeconds(5));
+        MqttDevice reader = sim.mqtt(0);
+        reader.connect("reader");
+        reader.subscribe("t");
+        MqttDevice returned = sim.mqtt(0);
+        returned.connect("meter");
+        returned.exchange(MqttDevice.message("t", "second", 2, 7).build(), MqttMessageType.PUBREC);
+
+        sim.untilAsserted(() -> assertThat(reader.texts()).containsExactly("second"));
     }
 
     @Test

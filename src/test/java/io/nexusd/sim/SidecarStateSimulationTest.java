@@ -334,12 +334,13 @@ class SidecarStateSimulationTest {
     @ValueSource(booleans = {false, true})
     void shouldKeepACleanSessionAndPublishItsWillOnce(boolean isPowerLoss) {
         Simulation sim = mesh().up();
-        sim.mqtt(2)
-                .connect(MqttDevice.session("d", ofDays(1))
-                        .cleanSession(true)
-                        .willFlag(true)
-                        .willTopic("will")
-                        .willMessage("gone".getBytes(StandardCharsets.UTF_8)));
+        MqttDevice device = sim.mqtt(2);
+        device.connect(MqttDevice.session("d", ofDays(1))
+                .cleanSession(true)
+                .willFlag(true)
+                .willTopic("will")
+                .willMessage("gone".getBytes(StandardCharsets.UTF_8)));
+        device.subscribe("t");
         sim.run(ofMillis(100));
         (isPowerLoss ? sim.nodes() : sim.select(2, 3)).forEach(SimNode::vanish);
         if (isPowerLoss) {

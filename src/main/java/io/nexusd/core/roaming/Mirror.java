@@ -1,7 +1,6 @@
 package io.nexusd.core.roaming;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.bus.Storage;
 import io.nexusd.bus.Storage.Changes;
 import io.nexusd.bus.Storage.Range;
@@ -13,6 +12,7 @@ import io.nexusd.core.cluster.Parts;
 import io.nexusd.core.cluster.Standby;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.core.session.storage.Pages;
+import io.nexusd.core.session.storage.RecoveredSession;
 import io.nexusd.core.session.storage.SessionImage;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
@@ -251,7 +251,7 @@ final class Mirror {
      * @param downMs see {@link SessionImage#recover}
      * @param onBytes gets the memory of each row, and throws to end the read
      */
-    Future<Parcel> read(String key, OptionalLong downMs, LongConsumer onBytes) {
+    Future<RecoveredSession> read(String key, OptionalLong downMs, LongConsumer onBytes) {
         SessionImage image = new SessionImage();
         List<Range> shared = new ArrayList<>(List.of(sharedRow(SessionRowCodec.HEAD)));
         Consumer<Row> add = row -> {
@@ -269,7 +269,7 @@ final class Mirror {
                     if (!image.hasSession(key)) {
                         throw new IllegalArgumentException("its first row is missing");
                     }
-                    return image.recover(key, downMs).parcel();
+                    return image.recover(key, downMs);
                 });
     }
 

@@ -66,6 +66,8 @@ final class Mirrors {
         private OptionalLong downMs = OptionalLong.empty();
         private long sinceNs;
         private boolean isFrozen;
+        /** Whether it was outdated when the directory of its holder was lost, so that no merge will supply what it lacks. */
+        private boolean lacksChanges;
 
         Kept(Mirror mirror, MirrorPages pages, State state, long nowNs) {
             this.mirror = mirror;
@@ -134,7 +136,7 @@ final class Mirrors {
                         && kept.mirror.holderName().equals(name)
                         && !peers.isMember(kept.mirror.holder()))
                 .toList();
-        lost.forEach(kept -> change(kept, State.ORPHANED));
+        lost.forEach(this::onDirectoryLost);
         return !lost.isEmpty();
     }
 
@@ -210,9 +212,15 @@ final class Mirrors {
             } else if (kept.state == State.OUTDATED
                     && mirror.holderName().equals(peers.name(member))
                     && !peers.isReachable(mirror.holder())) {
-                change(kept, State.ORPHANED);
+                onDirectoryLost(kept);
             }
         }
+    }
+
+    /** An outdated mirror is all that remains of its holder. */
+    private void onDirectoryLost(Kept kept) {
+        kept.lacksChanges = true;
+        change(kept, State.ORPHANED);
     }
 
     private void change(Kept kept, State next) {
@@ -286,6 +294,7 @@ final class Mirrors {
         Read read = new Read();
         kept.mirror
                 .read(key, kept.downMs, bytes -> charge(read, bytes, isSought))
+                .map(session -> kept.lacksChanges ? session.outdatedParcel() : session.parcel())
                 .onComplete(session -> {
                     kept.reading.remove(key);
                     if (!kept.equals(byHolder.get(kept.mirror.holder()))) {
@@ -418,7 +427,7 @@ final class Mirrors {
             if (kept.state == State.OUTDATED
                     && nowNs - kept.sinceNs > LOST_NS
                     && !peers.isMember(kept.mirror.holder())) {
-                change(kept, State.ORPHANED);
+                onDirectoryLost(kept);
             } else if (kept.state == State.ORPHANED && kept.due.isEmpty() && nowNs - kept.sinceNs > RETRY_NS) {
                 kept.sinceNs = nowNs;
                 kept.postponed.forEach((key, bytes) -> {

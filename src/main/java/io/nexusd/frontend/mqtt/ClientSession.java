@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 final class ClientSession {
     private static final int SENDER_LENGTH = 16;
 
-    /** A client that subscribes does so within this time of its CONNECT. */
+    /** A client that subscribes does so within this time of its CONNACK. */
     private static final long FIRST_FILTERS_NS = 1_000_000_000L;
 
     private final MqttNode node;
@@ -66,8 +66,13 @@ final class ClientSession {
     private boolean isOutdated;
     private boolean isUnannounced;
 
-    /** Whether the copy at a keeper counts as unannounced, because a cut may keep the first filters of the client from it. */
+    /** Whether it stays unannounced with filters, because it comes from a copy that may lack further ones. */
+    private boolean mayLackFilters;
+
+    /** Whether a stored copy counts as unannounced, because the first filters of the client may never reach that disk. */
     private boolean awaitsFilters;
+
+    private long announcedNs;
 
     private boolean hasEnded;
 
@@ -98,9 +103,6 @@ final class ClientSession {
     /** Continues with a connection that has sent its CONNACK. */
     void onConnected(Connection connected, Caller identified) {
         connection = connected;
-        awaitsFilters |= isUnannounced
-                && !connected.request().isClean()
-                && node.sessions().store().isRemote();
         caller = identified;
         sinceNs = System.nanoTime();
         will = null;
@@ -199,7 +201,7 @@ final class ClientSession {
 
     /** Publishes the will and ends the session when their times have come. */
     void tick(long nowNs) {
-        if (awaitsFilters && !isUnannounced && nowNs - sinceNs > FIRST_FILTERS_NS) {
+        if (awaitsFilters && !isUnannounced && nowNs - announcedNs > FIRST_FILTERS_NS) {
             awaitsFilters = false;
             if (filters.all().isEmpty()) {
                 journal.onHeadChanged();
@@ -342,14 +344,14 @@ final class ClientSession {
         spareMs = ms;
     }
 
-    /** Whether it is empty, and its client has got no CONNACK for it. The client would take it for an earlier one, and never subscribe. */
+    /** Whether the next CONNACK has to say that it is new. Otherwise the client would rely on filters that it lacks, and never subscribe. */
     boolean isUnannounced() {
-        return isUnannounced && isEmpty();
+        return isUnannounced && (mayLackFilters || isEmpty());
     }
 
     /** The same for a copy that is made now. */
     boolean isCopyUnannounced() {
-        return (connection == null ? isUnannounced : awaitsFilters) && isEmpty();
+        return connection == null ? isUnannounced() : awaitsFilters && isEmpty();
     }
 
     private boolean isEmpty() {
@@ -358,6 +360,23 @@ final class ClientSession {
 
     void setUnannounced(boolean isSo) {
         isUnannounced = isSo;
+    }
+
+    /** It stays unannounced although it has filters. */
+    void setMayLackFilters() {
+        mayLackFilters = true;
+    }
+
+    /** Its client has connected in a mesh that may keep several copies of it. */
+    void awaitFirstFilters() {
+        awaitsFilters |= isUnannounced;
+    }
+
+    /** The CONNACK is on its way to the client. */
+    void onAnnounced() {
+        isUnannounced = false;
+        mayLackFilters = false;
+        announcedNs = System.nanoTime();
     }
 
     boolean hasEnded() {

@@ -151,7 +151,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (awaitsCommit) {
             wire.holdUntil(node.sessions().store().committed().onSuccess(v -> {
                 if (!isClosed()) {
-                    granted.setUnannounced(false);
+                    granted.onAnnounced();
                 }
             }));
         }

@@ -141,6 +141,9 @@ final class SessionCodec {
         long forgivenMs = Math.min(spareMs, journal.downtimeMs());
         session.setSpareMs(spareMs - forgivenMs);
         session.setUnannounced(in.getUnannounced());
+        if (in.getUnannounced() && in.getFiltersCount() > 0) {
+            session.setMayLackFilters();
+        }
         session.filters().unsubscribed().addAll(in.getUnsubscribedList());
         session.await(
                 nowNs + (journal.downtimeMs() - in.getAwayMs()) * NS_PER_MS,

@@ -173,7 +173,11 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
             held.add(epoch, new ClientSession(services, epoch, request.clientId(), connection.caller(), journal));
         }
         if (!connection.isClosed()) {
-            connection.accept(held.get(epoch.getKey()), isPresent, wasStored);
+            ClientSession session = held.get(epoch.getKey());
+            connection.accept(session, isPresent, wasStored);
+            if (mayMerge || store.isRemote()) {
+                session.awaitFirstFilters();
+            }
         }
     }
 

@@ -77,6 +77,22 @@ public final class RecoveredSession {
         return parcel;
     }
 
+    /**
+     * The same for rows that may lack later changes. An MQTT client is told that its session is new, so that it subscribes again. It then
+     * forgets its packet ids, and so does the session: a stale id of QoS 2 would make a new publish count as a repetition.
+     */
+    public Parcel outdatedParcel() {
+        if (SessionEpochs.isName(original)) {
+            return parcel;
+        }
+        Stored.Session session = SessionRowCodec.client(parcel.state()).toBuilder()
+                .setUnannounced(true)
+                .clearPackets()
+                .clearUnreleased()
+                .build();
+        return new Parcel(parcel.epoch(), Bytes.wrap(session.toByteArray()), parcel.messages(), parcel.passed());
+    }
+
     public Optional<Testament> will() {
         return will;
     }
