@@ -64,7 +64,7 @@ final class Pods {
         mesh.pass(6 * SECOND);
     }
 
-    private static String filter(int group) {
+    static String filter(int group) {
         return "$share/g" + group + "/t/" + group;
     }
 

@@ -23,12 +23,20 @@ public final class Visits {
     private static final Set<String> WALKS =
             Set.of("forEach", "removeIf", "replaceAll", "retainAll", "spliterator", "stream", "toArray");
 
-    private static final Set<String> VIEWS = Set.of("entrySet", "iterator", "keySet", "values");
+    private static final Set<String> VIEWS =
+            Set.of("entrySet", "iterator", "keySet", "reversed", "sequencedValues", "values");
 
     private final Map<String, Long> byField = new TreeMap<>();
+    private final int leastSize;
 
     /** Begins to count for all objects of {@code core.jobs} that an object reaches. */
     public Visits(Object root) {
+        this(root, LARGE);
+    }
+
+    /** The same for the maps and collections that have at least this size now. */
+    public Visits(Object root, int leastSize) {
+        this.leastSize = leastSize;
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         Deque<Object> open = new ArrayDeque<>(List.of(root));
         while (!open.isEmpty()) {
@@ -62,7 +70,7 @@ public final class Visits {
             if (value != null) {
                 open.add(value);
             }
-            if (sizeOf(value) >= LARGE && field.getType().isInterface()) {
+            if (sizeOf(value) >= leastSize && field.getType().isInterface()) {
                 field.set(
                         owner,
                         counting(owner.getClass().getSimpleName() + "." + field.getName(), field.getType(), value));
@@ -73,13 +81,13 @@ public final class Visits {
     }
 
     private static int sizeOf(Object value) {
-        return value instanceof Map<?, ?> map ? map.size() : value instanceof Collection<?> all ? all.size() : 0;
+        return value instanceof Map<?, ?> map ? map.size() : value instanceof Collection<?> all ? all.size() : -1;
     }
 
     private Object counting(String field, Class<?> type, Object target) {
         return Proxy.newProxyInstance(null, new Class<?>[] {type}, (proxy, method, arguments) -> {
             boolean isWalk = WALKS.contains(method.getName()) && !(target instanceof Iterator);
-            byField.merge(field, isWalk ? sizeOf(target) : 1L, Long::sum);
+            byField.merge(field, isWalk ? Math.max(0, sizeOf(target)) : 1L, Long::sum);
             try {
                 Object result = method.invoke(target, arguments);
                 return VIEWS.contains(method.getName()) ? counting(field, method.getReturnType(), result) : result;

@@ -13,7 +13,7 @@ import io.nexusd.core.jobs.groups.Pauses;
 import io.nexusd.core.jobs.replication.Durability;
 import io.nexusd.core.jobs.store.GroupQueue;
 import io.nexusd.core.jobs.store.Job;
-import io.nexusd.core.jobs.store.Job.State;
+import io.nexusd.core.jobs.store.JobOrigins;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
@@ -32,10 +32,9 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 
 /**
  * The owner's side of the dispatch: offers jobs to nodes with workers, grants what they pull, and asks them what they hold when that is
@@ -53,6 +52,8 @@ public final class Grants {
 
     /** A later end of a delay is left to the tick, so that it costs no polling. */
     private static final long DUE_SOON_NS = 2_000_000_000L;
+
+    private static final int WITHHELD_BYTES = 48;
 
     /** The offers of one queue. */
     private static final class Offers {
@@ -81,6 +82,9 @@ public final class Grants {
     private final JobPost post;
     /** The unanswered inquiry of each node. Such a node gets no job, so that its answer covers all its leases. */
     private final Map<NodeId, Long> inquiries = new HashMap<>();
+
+    /** The queues that each of these nodes is to be offered when it has answered. */
+    private final Map<NodeId, Set<GroupQueue>> withheld = new HashMap<>();
 
     private final ClaimWaits claims;
     private final WaitingPulls waiting;
@@ -122,6 +126,7 @@ public final class Grants {
         store.segments().setWaits(this::awaitsAnswers, claims::awaits);
         store.onQueueRemoved(queue -> {
             offers.remove(queue);
+            withheld.values().forEach(queues -> queues.remove(queue));
             deadlines.remove(queue.group);
         });
     }
@@ -135,9 +140,7 @@ public final class Grants {
         if (store.segments().takeNeedForInquiry()) {
             inquireOfAll();
         }
-        if (claims.expire()
-                && store.queues().stream()
-                        .anyMatch(queue -> !queue.jobs(State.UNCERTAIN).isEmpty())) {
+        if (claims.expire() && store.onClaimsEnded()) {
             // A former owner may have returned during the wait, and run some of the jobs.
             ask();
         }
@@ -151,7 +154,10 @@ public final class Grants {
             if (inquiries.isEmpty()) {
                 store.screening().onAnswered(claims::awaits);
             }
-            resolve();
+            // The answers do not cover the jobs that were loaded after the question.
+            if (store.resolve(inquiredSerial, claims::holds)) {
+                inquireOfAll();
+            }
         }
         for (GroupQueue queue : store.changed()) {
             attempts.expire(queue);
@@ -168,17 +174,6 @@ public final class Grants {
         isThawing = thawLasts;
         if (wasThawing && !isThawing) {
             store.changed().addAll(store.queues());
-        }
-    }
-
-    /** The answers do not cover the jobs that were loaded after the question. */
-    private void resolve() {
-        store.resolve(job -> job.serial <= inquiredSerial && !claims.holds(job));
-        if (store.lastSerial() > inquiredSerial
-                && store.queues().stream()
-                        .flatMap(queue -> queue.jobs(State.UNCERTAIN).stream())
-                        .anyMatch(job -> !claims.holds(job))) {
-            inquireOfAll();
         }
     }
 
@@ -254,18 +249,23 @@ public final class Grants {
     }
 
     public long bytes() {
-        return deadlines.bytes();
+        return deadlines.bytes()
+                + WITHHELD_BYTES * withheld.values().stream().mapToLong(Set::size).sum();
     }
 
     /** Returns whether a node is to learn of the jobs of a queue now. It then counts as having got the offer. */
     private boolean beginOffer(GroupQueue queue, NodeId node, int promised) {
         GroupTable.Group group = groups.get(queue.group);
-        return group != null
-                && group.workersOn(node) > 0
-                && isServed(node)
-                && queue.availableFor(node) > promised
-                && !isHeld(queue)
-                && offers(queue).offered.add(node);
+        if (group == null
+                || group.workersOn(node) == 0
+                || queue.availableFor(node) <= promised
+                || offers(queue).offered.contains(node)) {
+            return false;
+        }
+        if (inquiries.containsKey(node)) {
+            withheld.computeIfAbsent(node, first -> new LinkedHashSet<>()).add(queue);
+        }
+        return isServed(node) && !isHeld(queue) && offers(queue).offered.add(node);
     }
 
     private void sendOffer(GroupQueue queue, NodeId node) {
@@ -390,12 +390,17 @@ public final class Grants {
 
     /** Grants to a member or its reports may have been lost. */
     public void onReset(NodeId node) {
-        waiting.remove(node);
-        inquiries.remove(node);
-        store.queues().forEach(queue -> offerAgain(queue, node));
+        forget(node);
         if (!store.isEmpty()) {
             inquire(node);
         }
+    }
+
+    private void forget(NodeId node) {
+        waiting.remove(node);
+        inquiries.remove(node);
+        withheld.remove(node);
+        store.queues().forEach(queue -> offerAgain(queue, node));
     }
 
     public ClaimWaits claims() {
@@ -409,9 +414,7 @@ public final class Grants {
 
     /** Takes back the leases of a removed member. Its handlers may have started any of them. */
     public void onDown(NodeId node) {
-        waiting.remove(node);
-        inquiries.remove(node);
-        store.queues().forEach(queue -> offerAgain(queue, node));
+        forget(node);
         store.leasedTo(node)
                 .forEach(job -> attempts.takeBack(
                         job,
@@ -436,38 +439,30 @@ public final class Grants {
         inquiredNs = peers.clock().nowNs();
         inquiredSerial = store.lastSerial();
         store.screening().onAsked();
-        OptionalLong firstOnDisk = store.screening().firstNumbers().min();
-        long firstNumber = LongStream.concat(
-                        store.all().stream().mapToLong(job -> job.id.number()), firstOnDisk.stream())
-                .min()
-                .orElse(0);
+        JobOrigins origins = store.origins();
+        long lowest = Math.min(origins.firstNumber(), store.screening().firstNumber());
+        long firstNumber = lowest == Long.MAX_VALUE ? 0 : lowest;
         inquire(peers.self(), firstNumber);
         Set<NodeId> concerned = new LinkedHashSet<>(
                 inquiries.keySet().stream().filter(this::awaitsShared).toList());
-        store.queues().forEach(queue -> concerned.addAll(members.nodesWith(queue.group)));
-        List<String> withFailed = store.backlog().groupsWithFailed();
-        withFailed.forEach(group -> concerned.addAll(members.nodesWith(group)));
+        concerned.addAll(members.nodesWithAny(group -> store.queue(group) != null || store.failed(group) > 0));
         // The first owner of a repeated job knows of its end for longer than the node of its worker.
-        if (store.all().stream().anyMatch(Job::mayBeDoneElsewhere)) {
+        if (store.hasUncertainTwins()) {
             peers.placement().jobOwners().stream().filter(peers::isReachable).forEach(concerned::add);
         }
 
         // The question must not overtake the grants that are on their way.
-        Set<NodeId> lessees = new LinkedHashSet<>();
-        store.select(job -> job.state() == State.LEASED && peers.isMember(job.node()))
-                .forEach(job -> lessees.add(job.node()));
+        Set<NodeId> lessees = new LinkedHashSet<>(store.lessees());
+        lessees.removeIf(node -> !peers.isMember(node));
         Waves.Audience audience = peers.waves().audience(concerned, lessees);
         audience.singly().forEach(node -> inquire(node, firstNumber));
         if (!audience.together().isEmpty()) {
-            Set<String> sources = new HashSet<>();
-            if (firstOnDisk.isEmpty() && withFailed.isEmpty()) {
-                store.all().forEach(job -> sources.add(job.id.source()));
-            }
+            boolean coversDisk = !store.screening().isEmpty() || store.backlog().hasFailed();
             sharedInquiry = ++lastInquiry;
             audience.together().forEach(node -> inquiries.put(node, sharedInquiry));
             Inquire.Builder note = Inquire.newBuilder()
                     .setId(sharedInquiry)
-                    .addAllSources(sources)
+                    .addAllSources(coversDisk ? Set.of() : origins.sources())
                     .setFirstNumber(firstNumber);
             peers.waves()
                     .ask(audience.together(), Note.newBuilder().setInquire(note).build(), this::awaitsShared);
@@ -517,7 +512,7 @@ public final class Grants {
         store.leasedTo(from).stream()
                 .filter(job -> !held.contains(job.id))
                 .forEach(job -> attempts.takeBack(job, job.status()));
-        store.changed().addAll(store.queues());
+        Optional.ofNullable(withheld.remove(from)).ifPresent(store.changed()::addAll);
     }
 
     /** Grants nothing more, because another node is about to own the jobs. */

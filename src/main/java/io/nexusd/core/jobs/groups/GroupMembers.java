@@ -418,9 +418,11 @@ public final class GroupMembers {
         return absences.bytes() + rosters.bytes();
     }
 
-    /** The members that have a group, or have recently had it. */
-    public List<NodeId> nodesWith(String key) {
-        return rosters.nodesWith(key).stream().filter(peers::isMember).toList();
+    /** The members that have a group which meets a condition, or have recently had one. */
+    public List<NodeId> nodesWithAny(Predicate<String> condition) {
+        return peers.members().stream()
+                .filter(node -> rosters.hasAny(node, condition))
+                .toList();
     }
 
     /** Whether a member has stated if its members of a group acknowledge. */

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The latest roster of each node that has had a member of a group, this one included. Those of nodes that are no members are kept for some
@@ -145,6 +147,16 @@ final class Rosters {
                 .filter(entry -> entry.getValue().groups.containsKey(group))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** Whether there is a {@link #state} on a node for a group that meets a condition. */
+    boolean hasAny(NodeId node, Predicate<String> condition) {
+        for (String group : byNode.containsKey(node) ? byNode.get(node).groups.keySet() : Set.<String>of()) {
+            if (condition.test(group)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** To be called about once a second. */

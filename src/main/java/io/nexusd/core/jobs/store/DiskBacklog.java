@@ -121,6 +121,9 @@ public final class DiskBacklog {
     /** The groups that have failed jobs. */
     private final Set<OfGroup> withFailed = new LinkedHashSet<>();
 
+    /** The groups with doubtful jobs that have got such jobs, or jobs in memory, since the last inquiry. */
+    private final Set<OfGroup> unasked = new LinkedHashSet<>();
+
     private final PrincipalBytes byPrincipal = new PrincipalBytes();
 
     /** The ordered jobs for which a later job of their key waits in memory. */
@@ -222,6 +225,7 @@ public final class DiskBacklog {
         }
         if (segment.wasOffered(slot) && !owned.known.get(slot) && !owned.failed.get(slot)) {
             set(owned, owned.doubtful, slot, group.withDoubtful);
+            unasked.add(group);
         }
         if (segment.index().wasAttempted(slot)) {
             owned.attempted.set(slot);
@@ -232,9 +236,23 @@ public final class DiskBacklog {
         count(group, owned, slot, 1);
     }
 
-    /** The groups that have failed jobs on the disk alone. */
-    public List<String> groupsWithFailed() {
-        return withFailed.stream().map(group -> group.group).toList();
+    /** Whether any failed job is on the disk alone. */
+    public boolean hasFailed() {
+        return !withFailed.isEmpty();
+    }
+
+    /** Has the next inquiry cover the doubtful jobs of a group. */
+    void askAgainAbout(String group) {
+        if (of(group).doubtful > 0) {
+            unasked.add(of(group));
+        }
+    }
+
+    List<OfGroup> takeUnasked() {
+        List<OfGroup> groups = List.copyOf(unasked);
+        // Unlike clear(), this takes no time for the capacity of the set.
+        groups.forEach(unasked::remove);
+        return groups;
     }
 
     /** Adds many jobs of a segment. Those that only wait for a worker take no time each, since a takeover adds all jobs of a node. */
@@ -282,6 +300,7 @@ public final class DiskBacklog {
         group.doubtful -= owned.doubtful.cardinality();
         if (areDoubtful) {
             owned.doubtful.or(slots);
+            unasked.add(group);
         } else {
             owned.doubtful.andNot(slots);
         }
@@ -334,6 +353,7 @@ public final class DiskBacklog {
                 byGroup.remove(group.group);
                 resting.remove(group.group);
                 active.remove(group);
+                unasked.remove(group);
                 byName.computeIfPresent(group.name, (name, all) -> all.remove(group) && all.isEmpty() ? null : all);
             }
         }

@@ -49,6 +49,9 @@ public final class JobStore {
     /** The entry of a job among those with a lifetime. */
     private static final int EXPIRY_BYTES = 40;
 
+    /** The entry of a job among the leased or the unresolved ones. */
+    private static final int INDEX_BYTES = 48;
+
     /** The jobs that leave the memory in a few milliseconds. As many stay for the workers until a handover. */
     private static final int VACATE_JOBS = 2048;
 
@@ -56,6 +59,7 @@ public final class JobStore {
     private final MeshClock clock;
     private final JobEffects effects;
     private final JobTable table;
+    private final JobOrigins origins;
     private final DiskBacklog backlog;
     private final Replication replication;
     private final OwnedSegments segments;
@@ -88,6 +92,7 @@ public final class JobStore {
         this.replication = replication;
         backlog = new DiskBacklog(clock, groups.changes());
         table = new JobTable(peers, groups, backlog, replication.disk());
+        origins = new JobOrigins(table);
         table.keyQueues.keepHoldsIn(replication.ids());
         leaseWrites = new LeaseWrites(clock, this::write);
         segments = new OwnedSegments(peers, groups, effects, this, replication.whereabouts());
@@ -222,9 +227,31 @@ public final class JobStore {
         }
     }
 
-    /** Gives the uncertain jobs that meet a condition to the workers. */
-    public void resolve(Predicate<Job> isFree) {
-        select(job -> job.state == State.UNCERTAIN && isFree.test(job)).forEach(job -> rest(job, Transition.RESOLVE));
+    /**
+     * Gives the uncertain jobs up to a serial to the workers, and returns whether later ones need a further inquiry. The jobs that wait for claims
+     * are left out until {@link #onClaimsEnded}.
+     */
+    public boolean resolve(long lastSerial, Predicate<Job> awaitsClaims) {
+        table.unresolved.removeIf(awaitsClaims);
+        table.unresolved.stream()
+                .filter(job -> job.serial <= lastSerial)
+                .toList()
+                .forEach(job -> rest(job, Transition.RESOLVE));
+        return !table.unresolved.isEmpty();
+    }
+
+    /** A wait for the claims of workers has ended. Returns whether any job is uncertain. */
+    public boolean onClaimsEnded() {
+        for (GroupQueue queue : queues()) {
+            table.unresolved.addAll(queue.jobs(State.UNCERTAIN));
+            backlog.askAgainAbout(queue.group);
+        }
+        return !table.unresolved.isEmpty();
+    }
+
+    /** Whether a job waits for an inquiry, because an earlier admission of it may be done. */
+    public boolean hasUncertainTwins() {
+        return table.uncertainTwins > 0;
     }
 
     /**
@@ -501,6 +528,9 @@ public final class JobStore {
         setStatus(job, status);
         if (job.state != State.UNCERTAIN || status.isFailed()) {
             rest(job, Transition.MERGE);
+        } else {
+            // A job with a delay need not wait for claims.
+            table.unresolved.add(job);
         }
     }
 
@@ -811,6 +841,7 @@ public final class JobStore {
         }
         table.keyQueues.endHolds(clock.nowNs());
         purges.tick();
+        origins.trim();
     }
 
     public void setErrorLimit(long bytes) {
@@ -875,10 +906,16 @@ public final class JobStore {
     }
 
     public List<Job> leasedTo(NodeId node) {
-        return queues().stream()
-                .flatMap(queue -> queue.jobs(State.LEASED).stream())
-                .filter(job -> job.node.equals(node))
-                .toList();
+        return List.copyOf(table.leasedByNode.getOrDefault(node, Set.of()));
+    }
+
+    /** The nodes to which jobs are leased. */
+    public Set<NodeId> lessees() {
+        return Collections.unmodifiableSet(table.leasedByNode.keySet());
+    }
+
+    public JobOrigins origins() {
+        return origins.update();
     }
 
     /** Null for a group that has had no job here. */
@@ -942,6 +979,8 @@ public final class JobStore {
         return table.bytes
                 + (long) OWNED_JOB_BYTES * table.jobs.size()
                 + (long) EXPIRY_BYTES * table.expiring.size()
+                + (long) INDEX_BYTES * (table.leased + table.unresolved.size())
+                + origins.bytes()
                 + table.errors.bytes()
                 + screening.bytes()
                 + table.keyQueues.indexBytes()

@@ -44,15 +44,26 @@ final class JobTable {
     /** The number of leased jobs. */
     int leased;
 
+    /** The leased jobs, by the node of their worker. */
+    final Map<NodeId, Set<Job>> leasedByNode = new LinkedHashMap<>();
+
+    /** The uncertain jobs, without those that are known to wait for the claims of workers. */
+    final Set<Job> unresolved = new LinkedHashSet<>();
+
+    /** The number of uncertain jobs that another owner may have admitted too. */
+    int uncertainTwins;
+
     /** Gets each tracked job that has moved. */
     Consumer<Job> onTrackedMoved = job -> {};
 
     private final NotePeers peers;
     private final GroupChanges changes;
+    private final DiskBacklog backlog;
     long serial;
 
     JobTable(NotePeers peers, GroupTable groups, DiskBacklog backlog, JobDisk disk) {
         this.peers = peers;
+        this.backlog = backlog;
         errors = new ErrorTexts(disk::isOn);
         changes = groups.changes();
         keyQueues = new KeyQueues(groups, this, backlog);
@@ -70,6 +81,7 @@ final class JobTable {
                 copy.group(),
                 group -> new GroupQueue(group, peers.clock().nowNs(), change -> scheduledBytes += change));
         count(job, 1);
+        backlog.askAgainAbout(copy.group());
         if (job.message.expiresNs() != Envelope.NEVER) {
             expiring.add(job);
         }
@@ -133,18 +145,36 @@ final class JobTable {
             failedBytes += change;
             queue.failedBytes += change;
         }
-        leased += (wanted == State.LEASED ? 1 : 0) - (job.state == State.LEASED ? 1 : 0);
         changes.add(queue.group);
-        queue.move(
-                job,
-                job.order == null || transition == Transition.WAKE ? wanted : keyQueues.admit(job, wanted),
-                node,
-                dueNs);
+        State state = job.order == null || transition == Transition.WAKE ? wanted : keyQueues.admit(job, wanted);
+        removeFromIndexes(job);
+        queue.move(job, state, node, dueNs);
+        addToIndexes(job);
         if (wanted != State.CLOSED) {
             changed.add(queue);
         }
         if (job.isTracked) {
             onTrackedMoved.accept(job);
+        }
+    }
+
+    private void addToIndexes(Job job) {
+        if (job.state == State.LEASED) {
+            leased++;
+            leasedByNode.computeIfAbsent(job.node, first -> new LinkedHashSet<>()).add(job);
+        } else if (job.state == State.UNCERTAIN) {
+            unresolved.add(job);
+            uncertainTwins += job.mayHaveTwin ? 1 : 0;
+        }
+    }
+
+    private void removeFromIndexes(Job job) {
+        if (job.state == State.LEASED) {
+            leased--;
+            leasedByNode.computeIfPresent(job.node, (node, all) -> all.remove(job) && all.isEmpty() ? null : all);
+        } else if (job.state == State.UNCERTAIN) {
+            unresolved.remove(job);
+            uncertainTwins -= job.mayHaveTwin ? 1 : 0;
         }
     }
 

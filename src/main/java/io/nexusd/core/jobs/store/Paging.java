@@ -6,6 +6,7 @@ import io.nexusd.core.jobs.segment.Item;
 import io.nexusd.core.jobs.segment.Place;
 import io.nexusd.core.jobs.segment.SegmentIndex;
 import io.nexusd.core.jobs.segment.SegmentReader;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Keeps the jobs in memory that workers need next, and the others on the disk alone. It chooses by the indexes of the segments, and reads one
@@ -65,6 +67,10 @@ public final class Paging {
     private final Room room;
     private final OrderedChoice ordered;
     private final IdleJobs idleJobs;
+
+    /** The groups of the page that is being read. */
+    private final List<DiskBacklog.OfGroup> reading = new ArrayList<>();
+
     private int openReads;
     private boolean hasFailed;
     private boolean isTurnOfOrdered;
@@ -89,20 +95,41 @@ public final class Paging {
         }
         Page page = new Page(room.pageBytes());
         chooseDemanded(page);
-        for (DiskBacklog.OfGroup group : List.copyOf(backlog.active())) {
-            if (page.isFull()) {
-                break;
-            }
-            if (choose(group, page)) {
-                backlog.moveToEnd(group);
-            } else if (isResting(group)) {
-                backlog.rest(group, REST_SECONDS);
-            }
-        }
+        chooseInTurn(page);
         openReads = page.slots.size();
         page.slots.forEach((owned, slots) -> reader.read(owned.segment, slots, items -> onRead(owned, items)));
         // Jobs that have no row are read at once.
         return ordered.takeIsWaiting() || (openReads == 0 && !page.isEmpty() && !hasFailed);
+    }
+
+    /** Visits the groups until the page is full, or as many as a page can have wait for answers. */
+    private void chooseInTurn(Page page) {
+        boolean isStarting = store.segments().isStarting();
+        // The answers to an open inquiry may end the doubt, and a further page would need a further inquiry.
+        Predicate<DiskBacklog.OfGroup> awaitsAnswers = group -> isStarting && group.doubtful() > 0 && group.ordered() > 0;
+        if (!room.hasMemoryForPage()
+                && backlog.active().stream().anyMatch(group -> group.doubtful() > 0 && !awaitsAnswers.test(group))) {
+            shed();
+        }
+        List<DiskBacklog.OfGroup> waiting = new ArrayList<>();
+        List<DiskBacklog.OfGroup> resting = new ArrayList<>();
+        for (DiskBacklog.OfGroup group : backlog.active()) {
+            if (page.isFull() || waiting.size() > MAX_SEGMENTS) {
+                break;
+            }
+            if (awaitsAnswers.test(group)) {
+                waiting.add(group);
+            } else if (choose(group, page)) {
+                reading.add(group);
+            } else if (isResting(group)) {
+                resting.add(group);
+            }
+        }
+        if (waiting.size() > MAX_SEGMENTS) {
+            waiting.forEach(backlog::moveToEnd);
+        }
+        reading.forEach(backlog::moveToEnd);
+        resting.forEach(group -> backlog.rest(group, REST_SECONDS));
     }
 
     /** Whether a group has nothing to read in the next minute, besides failed jobs. */
@@ -113,7 +140,8 @@ public final class Paging {
 
     private void onRead(OwnedSegment owned, Optional<List<Item>> items) {
         if (--openReads == 0) {
-            backlog.active().forEach(group -> group.isCatchingUp = false);
+            reading.forEach(group -> group.isCatchingUp = false);
+            reading.clear();
         }
         hasFailed |= items.isEmpty();
         for (Item item : items.orElse(List.of())) {
@@ -140,8 +168,7 @@ public final class Paging {
         long before = page.roomBytes;
         if (group.doubtful() > 0) {
             // Their workers may want to report, so they are read beyond the limit.
-            // The answers to an open inquiry may end the doubt, and a further page would need a further inquiry.
-            if (!(group.ordered() > 0 && store.segments().isStarting()) && (room.hasMemoryForPage() || shed())) {
+            if (room.hasMemoryForPage()) {
                 add(group.withDoubtful, page, owned -> owned.doubtful, (owned, slot) -> true);
             }
             return page.roomBytes < before;
@@ -203,11 +230,10 @@ public final class Paging {
         }
     }
 
-    /** Takes some of the jobs that came last out of the memory, and returns whether that has made room for a page. */
-    private boolean shed() {
+    /** Takes some of the jobs that came last out of the memory, to make room for a page. */
+    private void shed() {
         long targetBytes = store.bytes() - (long) SHED_PAGES * room.pageBytes();
         store.unloadNewest(() -> store.bytes() > targetBytes, Integer.MAX_VALUE);
-        return room.hasMemoryForPage();
     }
 
     /** To be called about once a second. */

@@ -119,7 +119,7 @@ class GroupMembersTest extends JobFixture {
         receive(roster("a", 1, 1));
         receive(roster("a", 2, 0).clearGroups().setWhole(true));
         assertThat(group(GROUP).workers()).isZero();
-        assertThat(members.nodesWith(GROUP)).isEmpty();
+        assertThat(members.nodesWithAny(GROUP::equals)).isEmpty();
     }
 
     @Test
@@ -153,7 +153,7 @@ class GroupMembersTest extends JobFixture {
         assertThat(members.hasStated(peer, GROUP)).isFalse();
         assertBeyond(10 * MINUTE, () -> {
             members.tick();
-            return members.nodesWith(GROUP).isEmpty();
+            return members.nodesWithAny(GROUP::equals).isEmpty();
         });
     }
 

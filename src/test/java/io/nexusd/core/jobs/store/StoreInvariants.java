@@ -38,6 +38,7 @@ public final class StoreInvariants {
         equal("failed bytes", table.failedBytes, bytes(all, job -> job.state == State.FAILED));
         equal("scheduled bytes", table.scheduledBytes, bytes(all, job -> job.isScheduled));
         equal("ordered bytes", table.keyQueues.jobBytes(), bytes(all, Job::isInOrder));
+        checkIndexes(store);
         for (Job job : all) {
             require(table.queueOf(job).jobs(job.state).contains(job), job, "is not in the index of its state");
             // A failed job that an operator moves is unconfirmed in its new group, until CONFIRM makes it failed again.
@@ -62,6 +63,16 @@ public final class StoreInvariants {
         if (!table.keyQueues.hasChanged()) {
             checkKeys(all);
         }
+    }
+
+    private static void checkIndexes(JobStore store) {
+        JobTable table = store.table();
+        List<Job> leased = store.select(job -> job.state == State.LEASED);
+        equal("leased jobs", table.leased, leased.size());
+        equal("leases of nodes", table.leasedByNode.values().stream().mapToInt(Set::size).sum(), leased.size());
+        leased.forEach(job -> require(table.leasedByNode.get(job.node).contains(job), job, "is not among the leases of its node"));
+        table.unresolved.forEach(job -> require(job.state == State.UNCERTAIN, job, "counts as unresolved"));
+        equal("uncertain twins", table.uncertainTwins, store.select(Job::mayBeDoneElsewhere).size());
     }
 
     /** An offered job is the first of its key, and no other one of that key is offered or may run. */
