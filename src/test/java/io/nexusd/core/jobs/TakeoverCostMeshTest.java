@@ -2,7 +2,9 @@ package io.nexusd.core.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.bus.Jobs;
 import io.nexusd.model.JobHeaders;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +44,25 @@ class TakeoverCostMeshTest {
             Pods pods = withOrderedJobs(groups);
             addBusyWorkers(pods.servers.getLast(), groups);
             return takeOver(pods);
+        });
+    }
+
+    @Test
+    void shouldTakeOverGroupsInLinearTimeWhileTheirJobsRun() {
+        assertLinear(GROUPS, groups -> {
+            Pods pods = withOrderedJobs(groups);
+            MeshNode node = pods.servers.getLast();
+            addBusyWorkers(node, groups);
+            Map<Long, Integer> credits = new HashMap<>();
+            IntStream.range(0, groups).forEach(group -> credits.put(group + 1L, 1));
+            node.node.onReported(new Jobs.Reported(credits, List.of()));
+            node.wake();
+            assertThat(node.effects.leases).hasSize(groups);
+            // The workers end none of these jobs.
+            node.effects.leases.clear();
+            Map<String, Long> visits = takeOver(pods);
+            assertThat(pods.done).as("second runs").isZero();
+            return visits;
         });
     }
 

@@ -155,7 +155,8 @@ public final class Grants {
                 store.screening().onAnswered(claims::awaits);
             }
             // The answers do not cover the jobs that were loaded after the question.
-            if (store.resolve(inquiredSerial, claims::holds)) {
+            if (store.resolve(inquiredSerial, claims::holds)
+                    && !store.segments().defersInquiry()) {
                 inquireOfAll();
             }
         }
@@ -250,7 +251,8 @@ public final class Grants {
 
     public long bytes() {
         return deadlines.bytes()
-                + WITHHELD_BYTES * withheld.values().stream().mapToLong(Set::size).sum();
+                + WITHHELD_BYTES
+                        * withheld.values().stream().mapToLong(Set::size).sum();
     }
 
     /** Returns whether a node is to learn of the jobs of a queue now. It then counts as having got the offer. */
@@ -498,6 +500,7 @@ public final class Grants {
     }
 
     public void onHolding(NodeId from, Outcomes holding) {
+        store.segments().onAnswer(holding.getOutcomesCount());
         if (!inquiries.remove(from, holding.getId())) {
             return;
         }

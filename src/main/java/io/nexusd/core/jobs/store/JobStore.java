@@ -283,7 +283,7 @@ public final class JobStore {
         boolean waits = !owned.segment.wasOffered(slot) && !copy.status().isFailed();
         offer(job);
         if (mayRun) {
-            segments.inquire();
+            segments.inquireAboutLoaded();
             table.move(job, Transition.LOAD, State.UNCERTAIN, null, 0);
         } else if (waits) {
             loaded.add(job);
@@ -841,6 +841,7 @@ public final class JobStore {
         }
         table.keyQueues.endHolds(clock.nowNs());
         purges.tick();
+        segments.tick();
         origins.trim();
     }
 

@@ -161,7 +161,9 @@ final class JobTable {
     private void addToIndexes(Job job) {
         if (job.state == State.LEASED) {
             leased++;
-            leasedByNode.computeIfAbsent(job.node, first -> new LinkedHashSet<>()).add(job);
+            leasedByNode
+                    .computeIfAbsent(job.node, first -> new LinkedHashSet<>())
+                    .add(job);
         } else if (job.state == State.UNCERTAIN) {
             unresolved.add(job);
             uncertainTwins += job.mayHaveTwin ? 1 : 0;

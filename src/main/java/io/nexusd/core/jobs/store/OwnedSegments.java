@@ -48,6 +48,14 @@ public final class OwnedSegments implements Ownership {
     private Consumer<Segment> onJobsLeft = segment -> {};
     private boolean needsInquiry;
 
+    /** Whether uncertain jobs have been loaded since the last inquiry, and whether further ones are being read. */
+    private boolean hasLoadedDoubtful;
+
+    private boolean isReadingDoubtful;
+
+    /** The serial of the job with which the next inquiry covers as many jobs as the answers to the last one have named. */
+    private long inquirySerial;
+
     /** Whether an inquiry may yet show that a waiting job is running. */
     private boolean isInDoubt;
 
@@ -108,15 +116,49 @@ public final class OwnedSegments implements Ownership {
         needsInquiry = true;
     }
 
+    /** The same for a job that is uncertain until then. No worker gets the job meanwhile, so the inquiry may wait for further pages. */
+    void inquireAboutLoaded() {
+        isInDoubt = true;
+        hasLoadedDoubtful = true;
+    }
+
+    void setReadingDoubtful(boolean isReading) {
+        isReadingDoubtful = isReading;
+    }
+
+    /** A node has answered an inquiry with a number of jobs. The answer itself counts as one more. */
+    public void onAnswer(int jobs) {
+        inquirySerial += 1 + jobs;
+    }
+
+    /** An answer names all running jobs of its node, so an inquiry for each page would take quadratic time. */
+    public boolean defersInquiry() {
+        return hasLoadedDoubtful && isReadingDoubtful && store.lastSerial() < inquirySerial;
+    }
+
+    /** To be called about once a second. A slow disk defers no inquiry for longer. */
+    void tick() {
+        inquirySerial = 0;
+    }
+
     public boolean needsInquiry() {
-        return needsInquiry;
+        return needsInquiry || (hasLoadedDoubtful && !defersInquiry());
+    }
+
+    /** Whether an inquiry is due, deferred or open. */
+    private boolean lacksAnswers() {
+        return needsInquiry || hasLoadedDoubtful || awaitsAnswers.getAsBoolean();
     }
 
     /** Whether an inquiry has become due since the last call. */
     public boolean takeNeedForInquiry() {
-        boolean before = needsInquiry;
+        if (!needsInquiry()) {
+            return false;
+        }
         needsInquiry = false;
-        return before;
+        hasLoadedDoubtful = false;
+        inquirySerial = store.lastSerial();
+        return true;
     }
 
     /** Whether this node has just taken over jobs that are only on the disk. */
@@ -126,7 +168,7 @@ public final class OwnedSegments implements Ownership {
 
     /** Whether the first of these jobs wait for the answers of the workers' nodes. */
     boolean isStarting() {
-        return hasJustTakenOver() && (needsInquiry || awaitsAnswers.getAsBoolean());
+        return hasJustTakenOver() && (needsInquiry() || awaitsAnswers.getAsBoolean());
     }
 
     @Override
@@ -300,7 +342,7 @@ public final class OwnedSegments implements Ownership {
      * late report or a claim.
      */
     private BitSet resting(OwnedSegment owned) {
-        isInDoubt &= needsInquiry || awaitsAnswers.getAsBoolean();
+        isInDoubt &= lacksAnswers();
         if (isInDoubt || awaitsClaims.test(owned.segment.group())) {
             return new BitSet(0);
         }
@@ -363,7 +405,7 @@ public final class OwnedSegments implements Ownership {
         OwnedSegment owned = of(segment);
         return !(unclaimed.contains(segment) && awaitsClaims.test(segment.group()))
                 && !store.isEnding(segment)
-                && (owned == null || (!needsInquiry && !awaitsAnswers.getAsBoolean()));
+                && (owned == null || !lacksAnswers());
     }
 
     @Override

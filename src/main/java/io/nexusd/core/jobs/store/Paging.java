@@ -54,6 +54,11 @@ public final class Paging {
             chosen.set(slot);
         }
 
+        boolean hasDoubtful() {
+            return slots.entrySet().stream()
+                    .anyMatch(entry -> entry.getKey().doubtful.intersects(entry.getValue()));
+        }
+
         boolean isEmpty() {
             return slots.isEmpty();
         }
@@ -90,13 +95,18 @@ public final class Paging {
     public boolean advance() {
         store.confirmLoaded();
         room.advance();
-        if (backlog.jobs() == 0 || openReads > 0 || hasFailed) {
+        if (openReads > 0) {
+            return false;
+        }
+        if (backlog.jobs() == 0 || hasFailed) {
+            store.segments().setReadingDoubtful(false);
             return false;
         }
         Page page = new Page(room.pageBytes());
         chooseDemanded(page);
         chooseInTurn(page);
         openReads = page.slots.size();
+        store.segments().setReadingDoubtful(page.hasDoubtful());
         page.slots.forEach((owned, slots) -> reader.read(owned.segment, slots, items -> onRead(owned, items)));
         // Jobs that have no row are read at once.
         return ordered.takeIsWaiting() || (openReads == 0 && !page.isEmpty() && !hasFailed);
@@ -106,7 +116,8 @@ public final class Paging {
     private void chooseInTurn(Page page) {
         boolean isStarting = store.segments().isStarting();
         // The answers to an open inquiry may end the doubt, and a further page would need a further inquiry.
-        Predicate<DiskBacklog.OfGroup> awaitsAnswers = group -> isStarting && group.doubtful() > 0 && group.ordered() > 0;
+        Predicate<DiskBacklog.OfGroup> awaitsAnswers =
+                group -> isStarting && group.doubtful() > 0 && group.ordered() > 0;
         if (!room.hasMemoryForPage()
                 && backlog.active().stream().anyMatch(group -> group.doubtful() > 0 && !awaitsAnswers.test(group))) {
             shed();

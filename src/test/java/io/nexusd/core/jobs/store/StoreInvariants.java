@@ -69,10 +69,17 @@ public final class StoreInvariants {
         JobTable table = store.table();
         List<Job> leased = store.select(job -> job.state == State.LEASED);
         equal("leased jobs", table.leased, leased.size());
-        equal("leases of nodes", table.leasedByNode.values().stream().mapToInt(Set::size).sum(), leased.size());
-        leased.forEach(job -> require(table.leasedByNode.get(job.node).contains(job), job, "is not among the leases of its node"));
+        equal(
+                "leases of nodes",
+                table.leasedByNode.values().stream().mapToInt(Set::size).sum(),
+                leased.size());
+        leased.forEach(job ->
+                require(table.leasedByNode.get(job.node).contains(job), job, "is not among the leases of its node"));
         table.unresolved.forEach(job -> require(job.state == State.UNCERTAIN, job, "counts as unresolved"));
-        equal("uncertain twins", table.uncertainTwins, store.select(Job::mayBeDoneElsewhere).size());
+        equal(
+                "uncertain twins",
+                table.uncertainTwins,
+                store.select(Job::mayBeDoneElsewhere).size());
     }
 
     /** An offered job is the first of its key, and no other one of that key is offered or may run. */
