@@ -13,6 +13,7 @@ import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonArray;
@@ -382,6 +383,7 @@ class CliIT {
     }
 
     @Test
+    @LongRun
     void shouldReportMissedMessagesToASlowMonitor() {
         String payload = "x".repeat(65_536);
         try (TestDaemon monitor = TestDaemon.builder("cli-monitor")

@@ -14,6 +14,7 @@ import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.security.TokenFile;
 import io.nexusd.testkit.EventStreamReader;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonArray;
@@ -217,6 +218,7 @@ class ConsoleApiIT {
     }
 
     @Test
+    @LongRun
     void shouldNotCloseAnOpenStreamAsIdle() {
         URI live = URI.create("http://" + second.adminAddress() + "/api/v1/live?parts=");
         try (EventStreamReader stream = EventStreamReader.open(live, "")) {

@@ -9,6 +9,7 @@ import io.nexusd.client.Subscribe;
 import io.nexusd.security.TokenFile;
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
@@ -119,6 +120,7 @@ class GroupsIT {
     }
 
     @Test
+    @LongRun
     void shouldNeitherShowNorChangeHiddenFilters() {
         open.client().publish("public/a", "x");
         open.client().publish("secret/a", "x");
@@ -171,6 +173,7 @@ class GroupsIT {
     }
 
     @Test
+    @LongRun
     void shouldNameANodeThatDoesNotAnswer() {
         guarded.freeze();
         try {

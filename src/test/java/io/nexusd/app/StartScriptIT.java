@@ -2,6 +2,7 @@ package io.nexusd.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.TestDaemon;
 import java.io.IOException;
@@ -18,6 +19,7 @@ class StartScriptIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"NEXUSD_JAVA_OPTS", "JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS"})
+    @LongRun
     void shouldUseTheCollectorOfTheEnvironment(String variable) {
         assertThat(start(variable + "=" + OPTIONS)).contains("+UseParallelGC").doesNotContain("+UseSerialGC");
     }
@@ -44,6 +46,7 @@ class StartScriptIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"-Xms64m", "-XX:InitialHeapSize=64m", "-XX:MaxRAM=640m -XX:InitialRAMPercentage=10"})
+    @LongRun
     void shouldUseTheInitialHeapOfTheEnvironment(String options) {
         assertThat(start("JAVA_TOOL_OPTIONS=-XX:+PrintCommandLineFlags " + options))
                 .contains("InitialHeapSize=" + (64 << 20));

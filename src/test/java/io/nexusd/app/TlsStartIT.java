@@ -2,6 +2,7 @@ package io.nexusd.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestCertificates;
 import io.nexusd.testkit.TestDaemon;
@@ -61,6 +62,7 @@ class TlsStartIT {
     }
 
     @Test
+    @LongRun
     void shouldExitWith1IfTheImplementationCannotBeLoaded() {
         try (TestDaemon daemon = daemon("openssl", "node")
                 .javaOptions("-Dio.netty.handler.ssl.noOpenSsl=true")

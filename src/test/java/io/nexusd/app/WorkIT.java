@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.testkit.CliRun;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Program;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
@@ -198,6 +199,7 @@ class WorkIT {
     }
 
     @Test
+    @LongRun
     void shouldEndACommandThatHangsAndFailItsAttempt() {
         client.publish("hanging", "");
 

@@ -3,6 +3,7 @@ package io.nexusd.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Program;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
@@ -118,6 +119,7 @@ class ClientHostsIT {
     }
 
     @Test
+    @LongRun
     void shouldKeepALinkWhoseAnswerToAPingWaitsBehindAMessage() throws IOException {
         CompletableFuture<ReceivedMessage> received = new CompletableFuture<>();
         try (ServerSocket slow = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

@@ -8,6 +8,7 @@ import io.nexusd.client.NexusdException.Reason;
 import io.nexusd.security.TokenFile;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestCertificates;
 import io.nexusd.testkit.TestDaemon;
@@ -100,6 +101,7 @@ class ClientSecurityIT {
 
     /** The subscription that the daemon still has is that of an anonymous caller. */
     @Test
+    @LongRun
     void shouldContinueItsSubscriptionWhenTheDaemonBeginsToRequireTokens() {
         int port = FreePort.tcp();
         int admin = FreePort.tcp();

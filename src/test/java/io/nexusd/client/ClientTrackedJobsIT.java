@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.JobState.Stage;
 import io.nexusd.client.NexusdException.Reason;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.lang.management.ManagementFactory;
@@ -264,6 +265,7 @@ class ClientTrackedJobsIT {
     }
 
     @Test
+    @LongRun
     void shouldCompleteACancelledJobWhoseHandlerReturnsAfterItsTimeLimit() {
         CompletableFuture<ReceivedMessage> running = new CompletableFuture<>();
         Duration timeLimit = Duration.ofSeconds(3);
@@ -299,6 +301,7 @@ class ClientTrackedJobsIT {
     }
 
     @Test
+    @LongRun
     void shouldKeepProgressCancellationAndResultOfAJobThatIsClaimedAfterARestart() {
         CompletableFuture<ReceivedMessage> running = new CompletableFuture<>();
         client.work(group, job -> {
@@ -374,6 +377,7 @@ class ClientTrackedJobsIT {
     }
 
     @Test
+    @LongRun
     void shouldWatchTenThousandJobsWithoutAThreadEach() {
         int count = 10_001;
         client.work(group, job -> {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Requests at a node that does not know the other nodes yet. */
 @ExtendWith(ShowLogs.class)
+@LongRun
 class RequestsAtStartIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

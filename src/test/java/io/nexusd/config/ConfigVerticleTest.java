@@ -17,6 +17,7 @@ import io.nexusd.model.Settings;
 import io.nexusd.proto.admin.ConfigEntry;
 import io.nexusd.proto.admin.GetConfigResponse;
 import io.nexusd.telemetry.Meters;
+import io.nexusd.testkit.LongRun;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -144,6 +145,7 @@ class ConfigVerticleTest {
         "tls.denied, ''",
         "discovery.keys, ''"
     })
+    @LongRun
     void shouldNotDropAProtectionBecauseALineIsMissing(String key, String off) throws IOException {
         String others = Stream.of("tls.cert", "tls.key", "tls.ca", "auth.tokens", "mesh.tls.mode")
                 .filter(other -> !other.equals(key))

@@ -12,6 +12,7 @@ import io.nexusd.bus.Component;
 import io.nexusd.config.keys.Keys;
 import io.nexusd.config.keys.SecurityKeys;
 import io.nexusd.model.Settings;
+import io.nexusd.testkit.LongRun;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
  * Compares the components that each key declares with the compiled code: exactly these read its value, and each of them receives
  * CONFIG_CHANGED.
  */
+@LongRun
 class KeysTouchTest {
     private static JavaClasses production;
 

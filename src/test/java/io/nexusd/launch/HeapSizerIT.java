@@ -2,6 +2,7 @@ package io.nexusd.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShellCommand;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -93,6 +94,7 @@ class HeapSizerIT {
     }
 
     @Test
+    @LongRun
     void shouldNotFillTheHeapWithPromotedGarbage() {
         assertThat(Long.parseLong(output("-XX:+UseSerialGC -Xms24m -Xmx2g", Flood.class)))
                 .isLessThan(450);

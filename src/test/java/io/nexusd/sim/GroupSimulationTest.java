@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -132,6 +133,7 @@ class GroupSimulationTest {
     }
 
     @Test
+    @LongRun
     void shouldDeliverOnceAndKeepTheNumbersWhileMembersLeaveWithUnreadMessages() {
         Simulation sim = new Simulation(1, 3).up();
         Random random = new Random(1);

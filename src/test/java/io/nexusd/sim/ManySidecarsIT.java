@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** A hundred simulated sidecars in ten services, each of which sends plain and ordered jobs to the next. */
 @Simulated
 @Tag("load")
+@LongRun
 class ManySidecarsIT {
     private static final int SERVERS = 3;
     private static final int SIDECARS = 100;

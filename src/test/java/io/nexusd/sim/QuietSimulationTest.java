@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.sim.world.Host;
+import io.nexusd.testkit.LongRun;
 import org.junit.jupiter.api.Test;
 
 /** What a node costs while it has little to do. */
@@ -47,6 +48,7 @@ class QuietSimulationTest {
     }
 
     @Test
+    @LongRun
     void shouldQueueOnASidecarDuringAPauseThatOutlastsTheOriginLog() {
         Simulation sim = withSidecar();
         GrpcClient client = sim.node(1).client();

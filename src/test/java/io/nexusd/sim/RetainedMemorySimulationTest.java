@@ -7,6 +7,7 @@ import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.launch.Node;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.List;
@@ -59,6 +60,7 @@ class RetainedMemorySimulationTest {
     }
 
     @Test
+    @LongRun
     void shouldChargeAndLimitTheTombstonesOfANodeWithoutADisk() {
         long limitBytes = 32 << 20;
         Simulation sim = new Simulation(3, 1).memory(32 << 20).up();

@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 @Simulated
 class SimulationTest {
     @Test
+    @LongRun
     void shouldRepeatASeedExactly() {
         long first = fingerprint(3);
 

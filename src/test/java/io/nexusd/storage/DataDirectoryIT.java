@@ -133,7 +133,11 @@ class DataDirectoryIT {
                 old.kill();
             }
         }
-        try (TestDaemon heir = daemon(parent.resolve("heir")).start().awaitReady()) {
+        // The heir has not seen the end of the retired node, and would wait a minute for it.
+        try (TestDaemon heir = daemon(parent.resolve("heir"))
+                .environment("NEXUSD_JOBS_HOLDER_WAIT_MS", "0")
+                .start()
+                .awaitReady()) {
             assertThat(load.awaitAll(heir)).isGreaterThanOrEqualTo(400);
         }
     }

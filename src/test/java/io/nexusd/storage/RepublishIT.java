@@ -8,6 +8,7 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.client.Subscribe;
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.LoopbackMesh;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
@@ -80,6 +81,7 @@ class RepublishIT {
     }
 
     @Test
+    @LongRun
     void shouldReturnEachPurgedJobOnceWithItsOrderAndDelay() {
         try (TestDaemon daemon = daemon().start().awaitReady();
                 NexusdClient client = NexusdClient.connect("127.0.0.1:" + daemon.appPort())) {
@@ -174,6 +176,7 @@ class RepublishIT {
     }
 
     @Test
+    @LongRun
     void shouldPublishNothingForAWrongGroupOrUnaskedToAnotherOne() {
         try (TestDaemon daemon = daemon().start().awaitReady();
                 NexusdClient client = NexusdClient.connect("127.0.0.1:" + daemon.appPort())) {

@@ -7,14 +7,14 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A test class that is too slow for every build. It runs with {@code -Dnexusd.long} or {@code -Dnexusd.lab=required}, or when {@code -Dtest} or
+ * A test that is too slow for every build. It runs with {@code -Dnexusd.long} or {@code -Dnexusd.lab=required}, or when {@code -Dtest} or
  * {@code -Dit.test} selects it, and is otherwise left out and listed.
  */
-@Target(ElementType.TYPE)
+@Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(LongRun.Condition.class)
 public @interface LongRun {
-    /** Skips the class unless it is asked for. */
+    /** Skips the class or the method unless it is asked for. */
     public final class Condition extends NeedsCondition {
         public Condition() {
             super(Needs.TIME);

@@ -5,6 +5,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
+import org.opentest4j.TestAbortedException;
 
 /** Prints the end of all daemon logs when a test of the class fails. */
 public final class ShowLogs implements TestExecutionExceptionHandler, AfterAllCallback {
@@ -17,6 +18,9 @@ public final class ShowLogs implements TestExecutionExceptionHandler, AfterAllCa
 
     @Override
     public void handleTestExecutionException(ExtensionContext context, Throwable thrown) throws Throwable {
+        if (thrown instanceof TestAbortedException) {
+            throw thrown;
+        }
         System.err.println("---- " + context.getRequiredTestClass().getSimpleName() + "." + context.getDisplayName()
                 + " failed: " + thrown);
         for (TestDaemon daemon : DAEMONS) {

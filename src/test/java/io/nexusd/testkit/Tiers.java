@@ -90,6 +90,11 @@ public final class Tiers {
                 || scopes.stream().anyMatch(scope -> isAnnotated(scope, Disabled.class))) {
             return List.of();
         }
+        if (tags.contains("load")) {
+            assertThat(scopes)
+                    .as("%s has the tag load, and needs @LongRun to stay out of `mvn verify`", test)
+                    .anyMatch(scope -> isAnnotated(scope, LongRun.class) || isAnnotated(scope, ReleaseRun.class));
+        }
         String name = outer.getName();
         if (name.startsWith("io.nexusd.k8s.cluster.") && name.endsWith("IT")) {
             return name.endsWith("KubeIT") ? List.of("kubernetes") : List.of();

@@ -10,6 +10,7 @@ import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.sim.Seeds;
+import io.nexusd.testkit.LongRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,7 @@ class FullMeshTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @LongRun
     void shouldReplicateAllJobsThatFitIntoTheBacklogs(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
+import io.nexusd.testkit.LongRun;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Groups in which nothing is due cost a tick nothing, whatever they keep. */
+@LongRun
 class IdleGroupsMeshTest {
     private static final int GROUPS = 1000;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Jobs;
 import io.nexusd.model.JobHeaders;
+import io.nexusd.testkit.LongRun;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A new owner asks the nodes of the workers once for each page that it reads. No such inquiry visits all jobs, segments or groups. */
+@LongRun
 class TakeoverCostMeshTest {
     private static final int FACTOR = 4;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.nexusd.proto.sidecar.PublishRequest;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.IOException;
@@ -85,6 +86,7 @@ class EventStreamIT {
     }
 
     @Test
+    @LongRun
     void shouldTellOfMissingMessagesUntilTheClientHasReadThat() {
         try (TestDaemon logless = TestDaemon.onLoopback("event-stream-gap")
                 .environment("NEXUSD_HISTORY_LINGER_MS", "600000")
@@ -116,6 +118,7 @@ class EventStreamIT {
     }
 
     @Test
+    @LongRun
     void shouldTellWhyAStreamEndsAndThatMessagesMayBeMissingAfterARestart() {
         TestDaemon.Builder builder = TestDaemon.onLoopback("event-stream-restart");
         TestDaemon restarted = builder.start().awaitReady();

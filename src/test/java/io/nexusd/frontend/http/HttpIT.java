@@ -9,6 +9,7 @@ import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.security.TokenFile;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
@@ -353,6 +354,7 @@ class HttpIT {
     }
 
     @Test
+    @LongRun
     void shouldBeSwitchedOffAndOnWhileTheDaemonRuns(@TempDir Path dir) {
         int port = FreePort.tcp();
         int admin = FreePort.tcp();

@@ -9,6 +9,7 @@ import io.nexusd.client.Subscribe;
 import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.security.TokenFile;
 import io.nexusd.testkit.CliRun;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.LoopbackMesh;
 import io.nexusd.testkit.ShowLogs;
 import io.vertx.core.json.JsonObject;
@@ -82,6 +83,7 @@ class NamesIT {
     }
 
     @Test
+    @LongRun
     void shouldContinueAfterTheLastHandledMessageWithoutAcknowledgements() {
         List<String> handled = new CopyOnWriteArrayList<>();
         try (NexusdClient earlier = connect(1, "ann")) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.ForeignSubscription;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.buffer.Buffer;
@@ -276,6 +277,7 @@ class WebSocketIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"'type': 'publish', 'topik': 'a'", "'type': 'subscribe', 'topics': ['a//b']"})
+    @LongRun
     void shouldStopReadingAClientThatDoesNotReadItsRefusals(String fields) {
         String request = "{" + fields.replace('\'', '"') + ", \"ref\": \"" + "r".repeat(256) + "\"}";
         WebSocket socket = HttpClient.newHttpClient()

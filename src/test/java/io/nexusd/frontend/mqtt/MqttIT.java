@@ -12,6 +12,7 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
 import io.nexusd.testkit.CliRun;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.LoopbackMesh;
 import io.nexusd.testkit.ShowLogs;
 import java.io.IOException;
@@ -208,6 +209,7 @@ class MqttIT {
     }
 
     @Test
+    @LongRun
     void shouldCancelADelayedWillWhenTheClientReturnsElsewhere() throws IOException {
         try (Device watcher = at(2, "mourner").connect().subscribe("wills/late/+", 1)) {
             for (String id : List.of("back", "away")) {

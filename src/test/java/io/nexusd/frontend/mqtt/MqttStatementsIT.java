@@ -13,6 +13,7 @@ import static org.awaitility.Awaitility.await;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.LoopbackMesh;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestCertificates;
@@ -155,6 +156,7 @@ class MqttStatementsIT {
 
     @ParameterizedTest
     @CsvSource({"big/0, 0", "big/1, 1", "$share/g/big/2, 0", "$share/g/big/3, 1"})
+    @LongRun
     void shouldCountAMessageAboveTheMaximumPacketSizeAsDroppedOrFailed(String filter, int qos) throws IOException {
         double before = undeliverable();
         String topic = filter.replace("$share/g/", "");
@@ -199,6 +201,7 @@ class MqttStatementsIT {
     /** MQTT-4.3.3-7 and MQTT-4.4.0-1. */
     @ParameterizedTest
     @CsvSource({"1, 0", "2, 0", "2, 1"})
+    @LongRun
     void shouldRepeatAnExpiredMessageWhoseDeliveryHasBegun(int qos, int node) throws IOException {
         String topic = "expiring/" + qos + node;
         try (RawClient first = subscribed(connected(mesh.port(0), resume5(topic, "210001")), topic, qos)) {
@@ -263,6 +266,7 @@ class MqttStatementsIT {
     /** MQTT-4.8.2-4 and MQTT-4.8.2-5. The member leaves by reconnecting to a node, or by unsubscribing first. */
     @ParameterizedTest
     @CsvSource({"0, false", "1, false", "0, true"})
+    @LongRun
     void shouldCompleteASharedMessageOfQos2WithTheMemberThatGotIt(int node, boolean unsubscribes) throws IOException {
         String topic = "once/" + node + unsubscribes;
         String filter = "$share/g/" + topic;

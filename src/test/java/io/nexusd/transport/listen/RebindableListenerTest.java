@@ -15,6 +15,7 @@ import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.model.Endpoint;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.testkit.FreePort;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.transport.EventLoops;
 import io.nexusd.transport.connect.ClientOptions;
 import io.nexusd.transport.connect.Connector;
@@ -165,6 +166,7 @@ class RebindableListenerTest {
     }
 
     @Test
+    @LongRun
     void shouldStayWhereItIsUntilTheNewAddressCanBeHad() throws Exception {
         int first = open();
         int second;

@@ -32,6 +32,7 @@ import io.nexusd.proto.jobs.JobState;
 import io.nexusd.proto.jobs.JobView;
 import io.nexusd.proto.jobs.ListedJob;
 import io.nexusd.proto.jobs.PageToken;
+import io.nexusd.testkit.LongRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -394,6 +395,7 @@ class JobTaskTest extends DispatchFixture {
     }
 
     @Test
+    @LongRun
     void shouldKeepTheIdsOfFinishedJobsWhenALargeBacklogIsPurged() {
         UUID done = remember(job(DEDUP_ID, "done"));
         List<UUID> purged = new ArrayList<>();
