@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -140,10 +141,25 @@ class TrackedProtocolIT {
             daemon.send(delivery(3, "last", "return 1"));
             daemon.send(cancellation(2));
             awaitReported(daemon, AckRequest::getReleasedList, 2);
+            assertThat(reported(daemon, AckRequest::getReleasedList)).containsExactly(2L);
             queue.proceed(worker);
-            awaitReported(daemon, AckRequest::getDeliveryIdsList, 3);
+            // A client may release a delivery while the first handler is between its report and its end.
+            for (long last = 3; awaitIsReleased(daemon, last); ) {
+                daemon.send(delivery(++last, "last", "return 1"));
+            }
+            worker.awaitEvents("started", 2);
             assertThat(worker.events("started")).containsExactly("first", "last");
         });
+    }
+
+    /** Waits until a delivery is acknowledged or released. */
+    private static boolean awaitIsReleased(ScriptedDaemon daemon, long deliveryId) {
+        awaitReported(
+                daemon,
+                report -> Stream.concat(report.getDeliveryIdsList().stream(), report.getReleasedList().stream())
+                        .toList(),
+                deliveryId);
+        return reported(daemon, AckRequest::getReleasedList).contains(deliveryId);
     }
 
     @Test
