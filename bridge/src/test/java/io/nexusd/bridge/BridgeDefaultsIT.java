@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loops and order with the default names of cluster and bridge. */
+@SuppressWarnings("try") // An interrupted close fails the test.
 class BridgeDefaultsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String SINK = "routes.out: {topics: [{from: 'chat/+', to: 'all.{1}'}]}\n";

@@ -81,13 +81,13 @@ final class RetainedMeshIds implements MeshIdentity, MeshIds {
 
     @Override
     public CompletionStage<Void> claim() {
-        read.thenRunAsync(
-                () -> {
+        return read.thenComposeAsync(
+                _ -> {
                     isWanted = true;
                     storeIfMissing();
+                    return claimed;
                 },
                 thread);
-        return claimed;
     }
 
     private void watch() {
