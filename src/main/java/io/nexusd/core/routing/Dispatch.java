@@ -147,7 +147,7 @@ final class Dispatch {
                         && backlogs.hasOtherReceivers(envelope, plan.pulling())) {
                     return;
                 }
-                Optional<Refused> refusal = refusal(accepted.get(i), plan, options, refusesAll, i);
+                Optional<Refused> refusal = refusal(accepted.get(i), plan, options, i);
                 if (refusal.isPresent()) {
                     chains.onRefused(options.resendId());
                     batch.refuse(refusal.get());
@@ -185,7 +185,7 @@ final class Dispatch {
             JobPlan plan = backlogs.isSubmitted(options) ? backlogs.plan(envelope, options) : JobPlan.NONE;
             if (isSubmitted(plan, options)) {
                 batch.setPlan(i, plan);
-                Optional<Refused> refusal = refusal(accepted.get(i), plan, options, false, i);
+                Optional<Refused> refusal = refusal(accepted.get(i), plan, options, i);
                 if (refusal.isPresent()) {
                     chains.onRefused(options.resendId());
                     batch.defer(i, 0)
@@ -222,27 +222,20 @@ final class Dispatch {
     }
 
     /** What this node has against a publish. */
-    private Optional<Refused> refusal(
-            Envelope accepted, JobPlan plan, JobOptions options, boolean refusesAll, int index) {
+    private Optional<Refused> refusal(Envelope accepted, JobPlan plan, JobOptions options, int index) {
         if (!chains.admit(options.resendId())) {
             return Optional.of(new Refused(index, PublishChains.BROKEN, Refused.Cause.POSTPONED));
         }
-        return options.orderKey().isEmpty() || !mayBeJob(accepted, plan, options, refusesAll)
-                ? ownRefusal(accepted, plan, options, refusesAll, index)
-                : backlogs.keepingOrder(
-                        plan, accepted, options, index, () -> ownRefusal(accepted, plan, options, refusesAll, index));
-    }
-
-    private static boolean mayBeJob(Envelope accepted, JobPlan plan, JobOptions options, boolean refusesAll) {
-        return !plan.isEmpty()
-                || refusesAll
-                || ((options.needsGroup() || options.isKeyed())
-                        && !"false".equals(accepted.headers().get(JobHeaders.REQUIRE_JOB)));
+        boolean mayBeJob = backlogs.mayBeJob(plan, accepted, options);
+        return mayBeJob && !options.orderKey().isEmpty()
+                ? backlogs.keepingOrder(
+                        accepted, options, index, () -> ownRefusal(accepted, plan, options, true, index))
+                : ownRefusal(accepted, plan, options, mayBeJob, index);
     }
 
     /** The refusal of a publish that does not depend on the refusal of an earlier one. */
     private Optional<Refused> ownRefusal(
-            Envelope accepted, JobPlan plan, JobOptions options, boolean refusesAll, int index) {
+            Envelope accepted, JobPlan plan, JobOptions options, boolean mayBeJob, int index) {
         if (shutOut.isPresent()) {
             return Optional.of(new Refused(index, shutOut.get(), Refused.Cause.SHUT_OUT));
         }
@@ -250,9 +243,7 @@ final class Dispatch {
         if (full.isPresent()) {
             return Optional.of(new Refused(index, full.get(), Refused.Cause.NO_ROOM));
         }
-        Optional<Refused> refusal = mayBeJob(accepted, plan, options, refusesAll)
-                ? backlogs.refusal(plan, accepted, options, index)
-                : Optional.empty();
+        Optional<Refused> refusal = mayBeJob ? backlogs.refusal(plan, accepted, options, index) : Optional.empty();
         if (isEarly
                 && refusal.isEmpty()
                 && plan.takers().isEmpty()

@@ -70,6 +70,11 @@ class DispatchTest {
                 }
 
                 @Override
+                public boolean mayBeJob(JobPlan plan, Envelope envelope, JobOptions options) {
+                    return !plan.isEmpty();
+                }
+
+                @Override
                 public boolean refusesAll() {
                     return false;
                 }
@@ -82,11 +87,7 @@ class DispatchTest {
 
                 @Override
                 public Optional<Routing.Refused> keepingOrder(
-                        JobPlan plan,
-                        Envelope envelope,
-                        JobOptions options,
-                        int index,
-                        Supplier<Optional<Routing.Refused>> check) {
+                        Envelope envelope, JobOptions options, int index, Supplier<Optional<Routing.Refused>> check) {
                     throw new AssertionError("no message is a job");
                 }
 

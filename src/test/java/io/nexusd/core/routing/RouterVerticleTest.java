@@ -11,6 +11,8 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Crc64;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobHeaders;
+import io.nexusd.model.MessageIds;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.SharedFilter;
@@ -39,6 +41,7 @@ class RouterVerticleTest {
 
     private final List<Routing.Delivery> deliveries = new ArrayList<>();
     private final List<Routing.Forwarding> forwardings = new ArrayList<>();
+    private final MessageIds ids = new MessageIds();
     private Bus bus;
     private volatile Context routerContext;
 
@@ -159,6 +162,24 @@ class RouterVerticleTest {
                             .extracting(delivery ->
                                     delivery.envelope().messageId() + (delivery.fromPeer() ? " remote" : " local"))
                             .containsExactly("1 local", "2 local", "2 local", "1 local", "3 local");
+                    context.completeNow();
+                })));
+    }
+
+    @Test
+    void shouldRefuseAKeyWithoutAGroupUnlessTheMessageIsPlain(VertxTestContext context) {
+        Envelope ordered = published(ids.next(1)).with(JobHeaders.ORDER_KEY, "k");
+        Envelope plain = published(ids.next(1)).with(JobHeaders.ORDER_KEY, "k").with(JobHeaders.REQUIRE_JOB, "false");
+        bus.request(Routing.PUBLISH, new Routing.Publish(List.of(ordered, plain)))
+                .compose(first -> {
+                    context.verify(() -> assertThat(first.refused())
+                            .map(Routing.Refused::index)
+                            .containsExactly(0));
+                    return bus.request(Interests.SUBSCRIBE, new Interests.Subscribe(7, List.of("a"), "", false));
+                })
+                .compose(subscribed -> bus.request(Routing.PUBLISH, new Routing.Publish(List.of(ordered))))
+                .onComplete(context.succeeding(second -> context.verify(() -> {
+                    assertThat(second.refused()).isEmpty();
                     context.completeNow();
                 })));
     }

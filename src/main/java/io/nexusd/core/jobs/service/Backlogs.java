@@ -22,12 +22,14 @@ public interface Backlogs {
     /** Whether jobs with these options are submitted to an owner, which may refuse them after this turn. */
     boolean isSubmitted(JobOptions options);
 
-    /** The refusal of the message with this index; empty if it may be published. */
+    /** Whether a message, with the headers that its publisher has set, is or should be a job. No other message is refused here. */
+    boolean mayBeJob(JobPlan plan, Envelope envelope, JobOptions options);
+
+    /** The refusal of the message with this index, which {@link #mayBeJob}; empty if it may be published. */
     Optional<Refused> refusal(JobPlan plan, Envelope envelope, JobOptions options, int index);
 
     /** The refusal of a job behind a refused job with its order key, or else the result of {@code check}, which then stops the next jobs. */
-    Optional<Refused> keepingOrder(
-            JobPlan plan, Envelope envelope, JobOptions options, int index, Supplier<Optional<Refused>> check);
+    Optional<Refused> keepingOrder(Envelope envelope, JobOptions options, int index, Supplier<Optional<Refused>> check);
 
     /** Makes jobs of the numbered message with this index in the batch. */
     void add(JobPlan plan, Envelope envelope, JobOptions options, boolean hasOtherReceivers, int index, JobBatch batch);

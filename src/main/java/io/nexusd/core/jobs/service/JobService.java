@@ -26,6 +26,7 @@ import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.memory.Shares;
 import io.nexusd.model.DrainPhase;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
@@ -319,10 +320,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     @Override
     public Optional<Routing.Refused> keepingOrder(
-            JobPlan plan, Envelope envelope, JobOptions options, int index, Supplier<Optional<Routing.Refused>> check) {
-        if (isNoJob(plan, envelope, options)) {
-            return check.get();
-        }
+            Envelope envelope, JobOptions options, int index, Supplier<Optional<Routing.Refused>> check) {
         KeyFences fences = node.submitter().fences();
         Optional<Acceptance.Refusal> fenced = fences.check(envelope, options);
         if (fenced.isPresent()) {
@@ -339,8 +337,12 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         return refusal;
     }
 
-    private boolean isNoJob(JobPlan plan, Envelope envelope, JobOptions options) {
-        return plan.isEmpty() && !refusesAll() && !needsGroup(envelope, options);
+    @Override
+    public boolean mayBeJob(JobPlan plan, Envelope envelope, JobOptions options) {
+        return !plan.isEmpty()
+                || refusesAll()
+                || (needsGroup(envelope, options)
+                        && !"false".equals(envelope.headers().get(JobHeaders.REQUIRE_JOB)));
     }
 
     /** An id or a key shows that the message is meant as a job, unless a plain subscriber takes it. */
@@ -350,9 +352,6 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     @Override
     public Optional<Routing.Refused> refusal(JobPlan plan, Envelope envelope, JobOptions options, int index) {
-        if (isNoJob(plan, envelope, options)) {
-            return Optional.empty();
-        }
         if (node.submitter().hasNoServer() || (plan.takers().isEmpty() && mayBeUnknownJob(envelope))) {
             return Optional.of(new Routing.Refused(index, Submitter.NO_SERVER, Cause.POSTPONED));
         }

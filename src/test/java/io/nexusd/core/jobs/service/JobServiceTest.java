@@ -216,7 +216,9 @@ class JobServiceTest {
         JobOptions options = JobOptions.of(message);
         router.run(() -> {
             JobPlan plan = jobs.plan(message, options);
-            batch.refusal = jobs.keepingOrder(plan, message, options, 0, () -> jobs.refusal(plan, message, options, 0));
+            batch.refusal = jobs.mayBeJob(plan, message, options)
+                    ? jobs.keepingOrder(message, options, 0, () -> jobs.refusal(plan, message, options, 0))
+                    : Optional.empty();
             if (batch.refusal.isEmpty()) {
                 jobs.add(plan, message, options, routes.hasSubscribers, 0, batch);
                 jobs.track(batch);
