@@ -133,26 +133,16 @@ final class Dispatch {
             store.prefetch(topics, i, accepted.size());
             JobOptions options = JobOptions.of(accepted.get(i));
             Envelope envelope = withoutInstructions(accepted.get(i));
-            boolean isSubmitted = batch.isSubmitted(i);
-            JobPlan plan = isSubmitted
+            JobPlan plan = batch.isSubmitted(i)
                     ? batch.planOf(i)
                     : refusesAll || shutOut.isPresent() ? JobPlan.NONE : backlogs.plan(envelope, options);
-            if (isSubmitted && batch.takeRefusal(i)) {
-                chains.onRefused(options.resendId());
-                continue;
+            if (isSubmitted(plan, options) && !batch.isHeld() && backlogs.hasOtherReceivers(envelope, plan.pulling())) {
+                return;
             }
-            if (!isSubmitted) {
-                if (isSubmitted(plan, options)
-                        && !batch.isHeld()
-                        && backlogs.hasOtherReceivers(envelope, plan.pulling())) {
-                    return;
-                }
-                Optional<Refused> refusal = refusal(accepted.get(i), plan, options, i);
-                if (refusal.isPresent()) {
-                    chains.onRefused(options.resendId());
-                    batch.refuse(refusal.get());
-                    continue;
-                }
+            Optional<Refused> refusal = refusal(accepted.get(i), plan, options, i, batch);
+            if (refusal.isPresent()) {
+                batch.refuse(refusal.get());
+                continue;
             }
             if (envelope.retain()
                     && !isRefusable(envelope)
@@ -184,10 +174,9 @@ final class Dispatch {
             Envelope envelope = withoutInstructions(accepted.get(i));
             JobPlan plan = backlogs.isSubmitted(options) ? backlogs.plan(envelope, options) : JobPlan.NONE;
             if (isSubmitted(plan, options)) {
+                Optional<Refused> refusal = refusal(accepted.get(i), plan, options, i, batch);
                 batch.setPlan(i, plan);
-                Optional<Refused> refusal = refusal(accepted.get(i), plan, options, i);
                 if (refusal.isPresent()) {
-                    chains.onRefused(options.resendId());
                     batch.defer(i, 0)
                             .accept(Acceptance.refused(
                                     refusal.get().cause(), refusal.get().reason()));
@@ -221,8 +210,19 @@ final class Dispatch {
                         .without(Repetition.HEADER);
     }
 
+    /** The refusal of a publish, which also stops its chain. A publish that has been submitted is not checked again. */
+    private Optional<Refused> refusal(
+            Envelope accepted, JobPlan plan, JobOptions options, int index, DispatchBatch batch) {
+        Optional<Refused> refusal =
+                batch.isSubmitted(index) ? batch.takeRefusal(index) : check(accepted, plan, options, index);
+        if (refusal.isPresent()) {
+            chains.onRefused(options.resendId());
+        }
+        return refusal;
+    }
+
     /** What this node has against a publish. */
-    private Optional<Refused> refusal(Envelope accepted, JobPlan plan, JobOptions options, int index) {
+    private Optional<Refused> check(Envelope accepted, JobPlan plan, JobOptions options, int index) {
         if (!chains.admit(options.resendId())) {
             return Optional.of(new Refused(index, PublishChains.BROKEN, Refused.Cause.POSTPONED));
         }

@@ -182,15 +182,13 @@ final class DispatchBatch implements JobBatch {
         return deferred == null ? Future.succeededFuture() : Future.all(List.copyOf(deferred.values()));
     }
 
-    /** Adds a submitted publish as not routed if its verdict is a refusal, and returns whether it is. */
-    boolean takeRefusal(int index) {
+    /** Removes and returns the verdict on a submitted publish, if that verdict is a refusal. */
+    Optional<Routing.Refused> takeRefusal(int index) {
         Optional<Acceptance.Refusal> refusal = deferred.get(index).result().refusal();
         if (refusal.isPresent()) {
             deferred.remove(index);
-            refuse(new Routing.Refused(
-                    index, refusal.get().reason(), refusal.get().cause()));
         }
-        return refusal.isPresent();
+        return refusal.map(verdict -> new Routing.Refused(index, verdict.reason(), verdict.cause()));
     }
 
     @Override

@@ -11,7 +11,9 @@ import io.nexusd.bus.Routing.OverflowCount;
 import io.nexusd.bus.Routing.PeerMessages;
 import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
+import io.nexusd.bus.Routing.Refused.Cause;
 import io.nexusd.core.cluster.Latecomers;
+import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.core.jobs.intake.JobPlan;
 import io.nexusd.core.jobs.service.Backlogs;
 import io.nexusd.core.jobs.service.JobBatch;
@@ -19,12 +21,16 @@ import io.nexusd.core.retained.RetainedPublishes;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Envelopes;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOptions;
+import io.nexusd.model.MessageIds;
 import io.nexusd.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class DispatchTest {
@@ -39,6 +45,11 @@ class DispatchTest {
     /** Subscriptions that have received every retained message. */
     private final List<Long> upToDate = new ArrayList<>();
 
+    /** Each completes the submission of a job. */
+    private final List<Consumer<Acceptance>> verdicts = new ArrayList<>();
+
+    private final MessageIds ids = new MessageIds();
+
     private final Dispatch dispatch = new Dispatch(
             routes,
             store,
@@ -50,23 +61,27 @@ class DispatchTest {
 
                 @Override
                 public Envelope number(Envelope envelope, long nowNs) {
-                    throw new AssertionError("no message is a job");
+                    return envelope;
                 }
             },
             new Backlogs() {
                 @Override
                 public JobPlan plan(Envelope envelope, JobOptions options) {
-                    return JobPlan.NONE;
+                    return switch (envelope.topic()) {
+                        case "job" -> new JobPlan(List.of("g"), List.of("g"), Optional.empty());
+                        case "full" -> new JobPlan(List.of("g"), List.of("g"), Optional.of("full"));
+                        default -> JobPlan.NONE;
+                    };
                 }
 
                 @Override
                 public boolean isSubmitted(JobOptions options) {
-                    return false;
+                    return true;
                 }
 
                 @Override
                 public boolean hasOtherReceivers(Envelope envelope, List<String> pulling) {
-                    throw new AssertionError("no message is a job");
+                    return false;
                 }
 
                 @Override
@@ -82,13 +97,13 @@ class DispatchTest {
                 @Override
                 public Optional<Routing.Refused> refusal(
                         JobPlan plan, Envelope envelope, JobOptions options, int index) {
-                    throw new AssertionError("no message is a job");
+                    return plan.refusal().map(reason -> new Routing.Refused(index, reason, Cause.NO_ROOM));
                 }
 
                 @Override
                 public Optional<Routing.Refused> keepingOrder(
                         Envelope envelope, JobOptions options, int index, Supplier<Optional<Routing.Refused>> check) {
-                    throw new AssertionError("no message is a job");
+                    throw new AssertionError("no job has an order key");
                 }
 
                 @Override
@@ -99,7 +114,7 @@ class DispatchTest {
                         boolean others,
                         int index,
                         JobBatch batch) {
-                    throw new AssertionError("no message is a job");
+                    verdicts.add(batch.defer(index, 1));
                 }
             },
             new Latecomers(0, () -> true, 10, 1_000_000),
@@ -141,6 +156,39 @@ class DispatchTest {
 
     private static Receiver direct(NodeId id) {
         return new Receiver(id, true, List.of(), 0);
+    }
+
+    private List<Envelope> chain(String... topics) {
+        return IntStream.range(0, topics.length)
+                .mapToObj(i -> Envelopes.message(ids.next(1), topics[i]).with(JobHeaders.RESEND_ID, "chain/c/" + i))
+                .toList();
+    }
+
+    @Test
+    void shouldStopAChainAtARefusedPublish() {
+        DispatchBatch batch = publish(chain("a", "full", "a").toArray(Envelope[]::new));
+
+        assertThat(batch.refused()).map(Routing.Refused::reason).containsExactly("full", PublishChains.BROKEN);
+    }
+
+    @Test
+    void shouldSubmitNoJobBehindARefusedOneOfItsChain() {
+        List<Envelope> chain = chain("full", "job");
+        DispatchBatch batch = dispatch.submit(chain, 0);
+        assertThat(verdicts).isEmpty();
+
+        dispatch.route(chain, batch, 0, null);
+        assertThat(batch.refused()).map(Routing.Refused::reason).containsExactly("full", PublishChains.BROKEN);
+    }
+
+    @Test
+    void shouldStopAChainAtAJobThatItsOwnerHasRefused() {
+        List<Envelope> chain = chain("job", "a");
+        DispatchBatch batch = dispatch.submit(chain, 0);
+        verdicts.getFirst().accept(Acceptance.refused(Cause.NO_ROOM, "full"));
+
+        dispatch.route(chain, batch, 0, null);
+        assertThat(batch.refused()).map(Routing.Refused::reason).containsExactly("full", PublishChains.BROKEN);
     }
 
     @Test
