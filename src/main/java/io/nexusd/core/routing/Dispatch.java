@@ -113,6 +113,11 @@ final class Dispatch {
         early = Optional.of(store);
     }
 
+    /** The memory of the chains that this node remembers. */
+    long chainBytes() {
+        return chains.bytes();
+    }
+
     void onIsolation(Isolation isolation) {
         shutOut = isolation.isShutOut()
                 ? Optional.of("the message is not published: " + isolation.reason())

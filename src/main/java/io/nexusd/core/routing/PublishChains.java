@@ -15,6 +15,9 @@ final class PublishChains {
 
     static final int MAX_CHAINS = 1024;
 
+    /** An entry with the longest name, at two bytes for each character. */
+    private static final int CHAIN_BYTES = 640;
+
     private static final class Chain {
         /** The number of the first publish that has not passed. */
         private long next;
@@ -45,6 +48,10 @@ final class PublishChains {
             Chain chain = chainOf(resendId);
             chain.firstRefused = Math.min(chain.firstRefused, number);
         }
+    }
+
+    long bytes() {
+        return (long) CHAIN_BYTES * byName.size();
     }
 
     private Chain chainOf(String resendId) {

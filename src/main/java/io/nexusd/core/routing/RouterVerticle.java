@@ -67,6 +67,7 @@ public final class RouterVerticle extends VerticleBase {
     private final SidecarGate sidecars;
     private final Store store;
     private final Account startupMemory;
+    private final Account chainMemory;
     private final RetainedStore retainedStore;
     private final Latecomers startupReplay;
     private final TopicMeters topicMeters;
@@ -115,6 +116,7 @@ public final class RouterVerticle extends VerticleBase {
         routes = new RouteTable(store);
         routes.setReaders(sidecars::mayRead);
         startupMemory = bus.memory().open(Holder.LINKS);
+        chainMemory = bus.memory().open(Holder.SUBSCRIPTIONS);
         retainedStore = new RetainedStore(
                 settings.retained().maxMessages(), settings.retained().maxBytes());
         forwarder = new Forwarder(bus, meters);
@@ -431,6 +433,7 @@ public final class RouterVerticle extends VerticleBase {
             return batch.receivers().size();
         });
         tap.flush();
+        chainMemory.set(dispatch.chainBytes());
         balanceIfDue();
         countPublishes(envelopes, routed, batch.refused());
         meters.targets(batch.targets());

@@ -7,6 +7,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing;
+import io.nexusd.core.memory.Holder;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Crc64;
 import io.nexusd.model.Endpoint;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -180,6 +182,20 @@ class RouterVerticleTest {
                 .compose(subscribed -> bus.request(Routing.PUBLISH, new Routing.Publish(List.of(ordered))))
                 .onComplete(context.succeeding(second -> context.verify(() -> {
                     assertThat(second.refused()).isEmpty();
+                    context.completeNow();
+                })));
+    }
+
+    @Test
+    void shouldChargeTheChainsThatItRemembers(VertxTestContext context) {
+        long before = bus.memory().held(Holder.SUBSCRIPTIONS);
+        List<Envelope> firsts = IntStream.range(0, 2 * PublishChains.MAX_CHAINS)
+                .mapToObj(i -> published(ids.next(1)).with(JobHeaders.RESEND_ID, "chain/" + "n".repeat(240) + i + "/0"))
+                .toList();
+        bus.request(Routing.PUBLISH, new Routing.Publish(firsts))
+                .onComplete(context.succeeding(published -> context.verify(() -> {
+                    assertThat(bus.memory().held(Holder.SUBSCRIPTIONS) - before)
+                            .isBetween(256L * PublishChains.MAX_CHAINS, 1024L * PublishChains.MAX_CHAINS);
                     context.completeNow();
                 })));
     }
