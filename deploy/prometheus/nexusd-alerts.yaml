@@ -327,7 +327,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} denies {{ $value | humanize }} actions a second"
-          description: "The log lines of nexusd.audit name the callers, topics and rules."
+          description: "The log lines of the logger audit name the callers, topics and rules."
       - alert: NexusdBridgeDown
         expr: up{job="nexusd-bridge"} == 0
         for: 1m
