@@ -78,8 +78,9 @@ public final class RecoveredSession {
     }
 
     /**
-     * The same for rows that may lack later changes. An MQTT client is told that its session is new, so that it subscribes again. It then
-     * forgets its packet ids, and so does the session: a stale id of QoS 2 would make a new publish count as a repetition.
+     * Returns the parcel for rows that may lack later changes. An MQTT client is told that the session is new, so that the client subscribes
+     * again. The client then forgets its packet ids, so the session forgets its packet ids too: a stale packet id of QoS 2 would make a new
+     * publish count as a repetition.
      */
     public Parcel outdatedParcel() {
         if (SessionEpochs.isName(original)) {
