@@ -10,62 +10,26 @@ import io.nexusd.bridge.mapping.MeshIds;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
-import io.nexusd.testkit.NatsServer;
 import io.nexusd.testkit.TestBridge;
 import io.nexusd.testkit.TestDaemon;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loops and order with the default names of cluster and bridge. */
 @SuppressWarnings("try") // An interrupted close fails the test.
-class BridgeDefaultsIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+class BridgeDefaultsIT extends WithNatsStream {
     private static final String SINK = "routes.out: {topics: [{from: 'chat/+', to: 'all.{1}'}]}\n";
     private static final String SOURCE = "routes.%s: {direction: source, topics: [{from: 'all.*', to: 'chat/{1}'}]}\n";
 
-    @TempDir
-    Path directory;
-
-    private NatsServer nats;
-
-    @BeforeEach
-    void start() {
-        nats = new NatsServer(directory.resolve("nats"));
-        nats.addStream("ALL", "all.>");
-    }
-
-    @AfterEach
-    void stop() {
-        if (nats != null) {
-            nats.close();
-        }
-    }
-
-    private TestDaemon bridge(TestDaemon daemon, String routes) throws Exception {
-        return bridge(daemon, "default", routes);
-    }
-
-    private TestDaemon bridge(TestDaemon daemon, String cluster, String routes) throws Exception {
-        return new TestBridge(Files.createTempDirectory(directory, "bridge"), "bridge", daemon, cluster)
-                .configure("engines.nats.servers: " + nats.address() + "\n" + routes)
-                .start();
-    }
-
-    private static NexusdClient connect(TestDaemon daemon) {
-        return NexusdClient.connect(daemon.address() + ":" + daemon.appPort());
+    private TestDaemon bridge(TestDaemon daemon, String routes) {
+        return bridge("bridge", daemon, "default", routes).start();
     }
 
     private static List<String> texts(NexusdClient client) {
@@ -163,7 +127,7 @@ class BridgeDefaultsIT {
     void shouldRecognizeAMeshWithANameWithoutAnId() throws Exception {
         try (TestDaemon daemon = TestBridge.startDaemon();
                 NexusdClient client = connect(daemon);
-                TestDaemon bridge = bridge(daemon, "shop", SINK + SOURCE.formatted("in"))) {
+                TestDaemon bridge = bridge("bridge", daemon, "shop", SINK + SOURCE.formatted("in")).start()) {
             bridge.awaitReady();
             List<String> received = texts(client);
 

@@ -7,55 +7,19 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.client.DurableNames;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
-import io.nexusd.testkit.NatsServer;
 import io.nexusd.testkit.ReleaseRun;
 import io.nexusd.testkit.TestBridge;
 import io.nexusd.testkit.TestDaemon;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Two bridges that share an engine. */
 @ReleaseRun
-class BridgePairsIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+class BridgePairsIT extends WithNatsStream {
     private static final int MESSAGES = 2000;
-
-    @TempDir
-    Path directory;
-
-    private NatsServer nats;
-
-    @BeforeEach
-    void start() {
-        nats = new NatsServer(directory.resolve("nats"));
-        nats.addStream("ALL", "all.>");
-    }
-
-    @AfterEach
-    void stop() {
-        if (nats != null) {
-            nats.close();
-        }
-    }
-
-    private TestBridge bridge(String name, TestDaemon daemon, String cluster, String routes) {
-        return new TestBridge(directory, name, daemon, cluster)
-                .configure("engines.nats.servers: " + nats.address() + "\n" + routes);
-    }
-
-    private static NexusdClient connect(TestDaemon daemon) {
-        return NexusdClient.connect(daemon.address() + ":" + daemon.appPort());
-    }
 
     @Test
     void shouldShareTheMessagesOfAGroupAndTakeOverThoseOfAKilledBridge() {
@@ -92,21 +56,18 @@ class BridgePairsIT {
     }
 
     @Test
-    void shouldLetTwoBridgesWithOneNameAndNoGroupEachWriteEveryMessage() throws IOException {
+    void shouldLetTwoBridgesWithOneNameAndNoGroupEachWriteEveryMessage() {
         String routes = """
                 routes:
                   out:
                     topics: [{from: "load/+", to: "all.{1}"}]
                 """;
-        Path other = Files.createDirectory(directory.resolve("other"));
         try (TestDaemon daemon = TestBridge.startDaemon();
                 NexusdClient client = connect(daemon);
                 TestDaemon first =
                         bridge("twin", daemon, "default", routes).start().awaitReady();
-                TestDaemon second = new TestBridge(other, "twin", daemon, "default")
-                        .configure("engines.nats.servers: " + nats.address() + "\n" + routes)
-                        .start()
-                        .awaitReady()) {
+                TestDaemon second =
+                        bridge("twin", daemon, "default", routes).start().awaitReady()) {
             await().atMost(PATIENCE).until(() -> client.publish("load/0", "x").receivers() == 2);
             for (TestDaemon process : List.of(first, second)) {
                 await().atMost(PATIENCE).until(() -> ledger(process, "out").getLong("confirmed") > 0);
@@ -148,7 +109,7 @@ class BridgePairsIT {
     }
 
     @Test
-    void shouldLeaveARunningBridgeWithTheSameNameAndRouteItsSubscription() throws IOException {
+    void shouldLeaveARunningBridgeWithTheSameNameAndRouteItsSubscription() {
         String route = """
                 routes:
                   out:
@@ -159,9 +120,7 @@ class BridgePairsIT {
                 TestDaemon first = bridge("same", daemon, "default", route.formatted("load"))
                         .start()
                         .awaitReady();
-                TestDaemon second = new TestBridge(
-                                Files.createDirectory(directory.resolve("other")), "same", daemon, "default")
-                        .configure("engines.nats.servers: " + nats.address() + "\n" + route.formatted("more"))
+                TestDaemon second = bridge("same", daemon, "default", route.formatted("more"))
                         .start()
                         .awaitReady()) {
             await().atMost(PATIENCE)
