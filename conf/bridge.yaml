@@ -4,7 +4,8 @@
 bridge:
   # Name of this bridge in logs, in the lists of clients, and in the header nexusd-via. Letters, digits, '_' and single '-'.
   name: bridge
-  # The cluster.id of the daemon. Loops are recognized by it, and for the default also by an id that the bridge keeps in the mesh.
+  # The cluster.id of the daemon. Loops and the positions of sources are recognized by it, and for the default by an id that the
+  # bridge keeps in the mesh.
   cluster: default
   # Time limit for messages in flight when the bridge stops or a route changes, 0 to 3600000 ms.
   drain-timeout-ms: 10000
@@ -87,7 +88,7 @@ log:
 #    # their order.
 #    key: topic
 #    # Bridges with the same group share the messages of the route. Not set: none; a sink then gets everything, also what was published
-#    # during a restart, and a source keeps its position under the name of the route.
+#    # during a restart, and a source keeps its position under the names of the route and the mesh.
 #    group:
 #    # Where messages go that the other side will never accept: a topic of the mesh for a sink, a name of the engine for a source.
 #    # Not set: none; such a message then blocks the route.

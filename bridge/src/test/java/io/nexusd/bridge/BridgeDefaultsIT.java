@@ -13,6 +13,8 @@ import io.nexusd.client.Subscribe;
 import io.nexusd.testkit.TestBridge;
 import io.nexusd.testkit.TestDaemon;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Loops and order with the default names of cluster and bridge. */
+/** Positions, loops and order with the default names of cluster and bridge. */
 @SuppressWarnings("try") // An interrupted close fails the test.
 class BridgeDefaultsIT extends WithNatsStream {
     private static final String SINK = "routes.out: {topics: [{from: 'chat/+', to: 'all.{1}'}]}\n";
@@ -49,6 +51,17 @@ class BridgeDefaultsIT extends WithNatsStream {
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void shouldGiveEachOfTwoMeshesEveryRecord() throws Throwable {
+        TwoMeshes.assertEachGetsEveryRecord(directory, "engines.nats.servers: " + nats.address(), texts -> {
+            try (Connection connection = nats.connect()) {
+                for (String text : texts) {
+                    connection.jetStream().publish("all.x", bytes(text));
+                }
+            }
+        });
     }
 
     @Test
@@ -127,7 +140,8 @@ class BridgeDefaultsIT extends WithNatsStream {
     void shouldRecognizeAMeshWithANameWithoutAnId() throws Exception {
         try (TestDaemon daemon = TestBridge.startDaemon();
                 NexusdClient client = connect(daemon);
-                TestDaemon bridge = bridge("bridge", daemon, "shop", SINK + SOURCE.formatted("in")).start()) {
+                TestDaemon bridge = bridge("bridge", daemon, "shop", SINK + SOURCE.formatted("in"))
+                        .start()) {
             bridge.awaitReady();
             List<String> received = texts(client);
 
@@ -136,6 +150,29 @@ class BridgeDefaultsIT extends WithNatsStream {
             awaitEnd(1, List.of(received));
             assertThat(received).containsExactly("own", "end");
             assertThat(ids(client)).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldLetASourceWaitUntilItMayHaveTheIdOfItsMesh() throws Exception {
+        String rules = "rules: [{who: [anonymous], allow: [publish, subscribe, retain], topics: [%s]}]";
+        Path acl = Files.writeString(directory.resolve("acl.yaml"), rules.formatted("'chat/#'"));
+        try (TestDaemon daemon = TestDaemon.onLoopback("bridged")
+                        .environment("NEXUSD_ACL_FILE", acl.toString())
+                        .start()
+                        .awaitServing();
+                NexusdClient client = connect(daemon);
+                TestDaemon bridge = bridge(daemon, SOURCE.formatted("in"));
+                Connection connection = nats.connect()) {
+            List<String> received = texts(client);
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(bridge.body("/readyz")).contains("set bridge.cluster"));
+            assertThat(connection.jetStreamManagement().getConsumerNames("ALL")).isEmpty();
+
+            Files.writeString(acl, rules.formatted("'chat/#', '" + MeshIds.TOPICS + "+'"));
+
+            awaitEnd(0, List.of(received));
         }
     }
 

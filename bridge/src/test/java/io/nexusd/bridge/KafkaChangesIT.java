@@ -210,6 +210,17 @@ class KafkaChangesIT {
     }
 
     @Test
+    void shouldGiveEachOfTwoMeshesEveryRecord() throws Throwable {
+        kafka.addTopic("all.x", 1, Map.of());
+        TwoMeshes.assertEachGetsEveryRecord(
+                directory, "engines.kafka: {type: kafka, servers: '" + kafka.address() + "'}", texts -> {
+                    try (KafkaProducer<String, String> producer = kafka.producer()) {
+                        texts.forEach(text -> producer.send(new ProducerRecord<>("all.x", text)));
+                    }
+                });
+    }
+
+    @Test
     void shouldContinueAfterTheReleasedBridge() {
         kafka.addTopic("upgrade.log", 1, Map.of());
         kafka.addTopic("upgrade-state", 1, Map.of("cleanup.policy", "compact"));

@@ -178,7 +178,6 @@ final class BridgeEvaluation {
         if (direction != Direction.SOURCE && !deadLetter.isEmpty()) {
             Topic.problemWithTopic(deadLetter).ifPresent(problem -> problem(route.deadLetter(), problem));
         }
-        String group = values.get(route.group());
         List<RawRule> rules = values.get(route.topics());
         if (direction == Direction.RETAINED) {
             checkRetained(route);
@@ -192,7 +191,7 @@ final class BridgeEvaluation {
                 engine,
                 rules(route, rules, direction),
                 values.get(route.key()),
-                group.isEmpty() && direction != Direction.SINK ? "bridge-" + route.name() : group,
+                values.get(route.group()),
                 deadLetter,
                 values.get(route.maxHops()),
                 values.get(route.start()),

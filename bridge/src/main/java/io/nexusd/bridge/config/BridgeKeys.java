@@ -50,7 +50,7 @@ final class BridgeKeys {
                     "bridge.cluster",
                     ValueTypes.visible(128),
                     BRIDGE,
-                    "The cluster.id of the daemon. Loops are recognized by it, and for the default also by an id that the bridge keeps in the mesh.")
+                    "The cluster.id of the daemon. Loops and the positions of sources are recognized by it, and for the default by an id that the bridge keeps in the mesh.")
             .defaultsTo(Settings.Cluster.UNNAMED)
             .environment("CLUSTER_ID");
     static final Key<Integer> DRAIN_TIMEOUT_MS = Key.of(

@@ -13,11 +13,15 @@ import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
@@ -73,18 +77,32 @@ final class KafkaAdmin implements KafkaCatalog {
 
     @Override
     public boolean hasLostPositions(String group) {
+        return exists(group) && positions(group).isEmpty();
+    }
+
+    boolean exists(String group) {
         return unless(
-                                GroupIdNotFoundException.class,
-                                admin.describeConsumerGroups(
-                                                List.of(group), new DescribeConsumerGroupsOptions().timeoutMs(limitMs))
-                                        .describedGroups()
-                                        .get(group))
-                        .filter(found -> found.groupState() != GroupState.DEAD)
-                        .isPresent()
-                && answer(admin.listConsumerGroupOffsets(
-                                        group, new ListConsumerGroupOffsetsOptions().timeoutMs(limitMs))
-                                .partitionsToOffsetAndMetadata())
-                        .isEmpty();
+                        GroupIdNotFoundException.class,
+                        admin.describeConsumerGroups(
+                                        List.of(group), new DescribeConsumerGroupsOptions().timeoutMs(limitMs))
+                                .describedGroups()
+                                .get(group))
+                .filter(found -> found.groupState() != GroupState.DEAD)
+                .isPresent();
+    }
+
+    /** Returns the names of the groups that the bridge may see. */
+    List<String> groups() {
+        return answer(admin.listGroups(new ListGroupsOptions().timeoutMs(limitMs))
+                        .all())
+                .stream()
+                .map(GroupListing::groupId)
+                .toList();
+    }
+
+    Map<TopicPartition, OffsetAndMetadata> positions(String group) {
+        return answer(admin.listConsumerGroupOffsets(group, new ListConsumerGroupOffsetsOptions().timeoutMs(limitMs))
+                .partitionsToOffsetAndMetadata());
     }
 
     private static <T> Optional<T> unless(Class<? extends KafkaException> expected, KafkaFuture<T> future) {

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
@@ -88,9 +89,9 @@ final class KafkaClients {
     }
 
     /** Creates a consumer that commits only on request. */
-    Consumer<byte[], byte[]> consumer(RouteSettings route) throws EngineException {
+    Consumer<byte[], byte[]> consumer(RouteSettings route, String group) throws EngineException {
         Map<String, Object> client = new HashMap<>();
-        client.put(ConsumerConfig.GROUP_ID_CONFIG, route.group());
+        client.put(ConsumerConfig.GROUP_ID_CONFIG, group);
         client.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
         client.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
         client.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
@@ -110,6 +111,11 @@ final class KafkaClients {
         } catch (KafkaException e) {
             throw unavailable(e);
         }
+    }
+
+    /** Returns the group that the options name, which has precedence. */
+    Optional<String> fixedGroup() {
+        return Optional.ofNullable(settings.options().get(ConsumerConfig.GROUP_ID_CONFIG));
     }
 
     /** Whether a new group of this route leaves out the existing records. */

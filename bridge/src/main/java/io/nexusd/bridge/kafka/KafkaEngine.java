@@ -8,12 +8,19 @@ import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.engine.Table;
 import io.nexusd.bridge.model.BridgeSettings.EngineSettings;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.SourceGroups;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.utils.Utils;
 
@@ -25,6 +32,8 @@ public final class KafkaEngine implements Engine {
     private final KafkaClients clients;
     /** Null until a source is opened. */
     private KafkaStarts starts;
+    /** Whether a source has joined its group. If the group is lost later, the positions of other groups may be ahead of this route. */
+    private boolean hasJoined;
 
     public KafkaEngine(EngineSettings settings) {
         clients = new KafkaClients(settings);
@@ -42,14 +51,32 @@ public final class KafkaEngine implements Engine {
     }
 
     @Override
-    public Source openSource(RouteSettings route) throws EngineException {
+    public Source openSource(RouteSettings route, SourceGroups wanted) throws EngineException {
         if (starts == null) {
             starts = new KafkaStarts(route, clients.beginsAtEnd(route));
         }
         KafkaAdmin admin = new KafkaAdmin(clients.admin());
-        KafkaSource source = new KafkaSource(consumer(route, admin), admin, starts, route, clients::unavailable);
+        SourceGroups groups = clients.fixedGroup().map(SourceGroups::named).orElse(wanted);
+        String group;
+        List<Map<TopicPartition, OffsetAndMetadata>> predecessors;
         try {
-            source.subscribe();
+            group = groups.choose(admin::exists);
+            predecessors = hasJoined || !groups.isPerMesh() || admin.exists(group)
+                    ? List.of()
+                    : positionsOfPredecessors(groups, admin);
+        } catch (KafkaException e) {
+            admin.close();
+            throw e instanceof GroupAuthorizationException
+                    ? new EngineException(
+                            "Kafka denies access to a group of the route; let the bridge read the groups with the prefix '"
+                                    + groups.shared() + "', or set routes." + route.name() + ".group",
+                            e)
+                    : clients.unavailable(e);
+        }
+        KafkaSource source = new KafkaSource(consumer(route, group, admin), admin, starts, route, clients::unavailable);
+        try {
+            source.subscribe(group, predecessors);
+            hasJoined = true;
             return source;
         } catch (EngineException | RuntimeException e) {
             source.close();
@@ -57,10 +84,25 @@ public final class KafkaEngine implements Engine {
         }
     }
 
+    private List<Map<TopicPartition, OffsetAndMetadata>> positionsOfPredecessors(
+            SourceGroups groups, KafkaAdmin admin) {
+        // The list leaves out groups that the bridge may not see. The question for the shared group fails instead, so
+        // no position is missed.
+        Set<String> existing = new HashSet<>(admin.exists(groups.shared()) ? Set.of(groups.shared()) : Set.of());
+        existing.addAll(admin.groups());
+        return groups.predecessors(existing, starts.needsEnds()).stream()
+                .map(admin::positions)
+                .toList();
+    }
+
     @Override
     public Table openTable(RouteSettings route) throws EngineException {
         KafkaAdmin admin = new KafkaAdmin(clients.admin());
-        KafkaTable table = new KafkaTable(consumer(route, admin), admin, route.table(), clients::unavailable);
+        KafkaTable table = new KafkaTable(
+                consumer(route, SourceGroups.sharedName(route.name()), admin),
+                admin,
+                route.table(),
+                clients::unavailable);
         try {
             table.open();
             return table;
@@ -70,9 +112,10 @@ public final class KafkaEngine implements Engine {
         }
     }
 
-    private Consumer<byte[], byte[]> consumer(RouteSettings route, KafkaAdmin closedOnFailure) throws EngineException {
+    private Consumer<byte[], byte[]> consumer(RouteSettings route, String group, KafkaAdmin closedOnFailure)
+            throws EngineException {
         try {
-            return clients.consumer(route);
+            return clients.consumer(route, group);
         } catch (EngineException | RuntimeException e) {
             closedOnFailure.close();
             throw e;

@@ -92,16 +92,28 @@ final class KafkaSource implements Source {
                 consumer, (partition, offset) -> starts.position(offset, topicIds.get(partition.topic())));
     }
 
-    /** Joins the group. Fails if there is no topic for the route. */
-    void subscribe() throws EngineException {
+    /**
+     * Joins the group of the consumer. Fails if there is no topic for the route.
+     *
+     * @param predecessors the positions of the groups that a new group continues
+     */
+    void subscribe(String group, List<Map<TopicPartition, OffsetAndMetadata>> predecessors) throws EngineException {
         Pattern topics = topics(route);
         Map<String, List<PartitionInfo>> matching;
         try {
             matching = new HashMap<>(consumer.listTopics(KafkaClients.ANSWER_WITHIN));
             matching.keySet().removeIf(topics.asMatchPredicate().negate());
+            Set<TopicPartition> partitions = matching.values().stream()
+                    .flatMap(List::stream)
+                    .map(info -> new TopicPartition(info.topic(), info.partition()))
+                    .collect(Collectors.toSet());
             // Now, because the route is ready some seconds before the group assigns its partitions.
-            if (starts.needsEnds()) {
-                beginAtEnds(matching);
+            if (!predecessors.isEmpty()) {
+                Map<String, String> ids = catalog.ids(matching.keySet());
+                Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, KafkaClients.ANSWER_WITHIN);
+                commitFirst(starts.inherited(ends, ids, predecessors), ids);
+            } else if (starts.needsEnds()) {
+                beginAtEnds(group, partitions);
             }
         } catch (KafkaException e) {
             throw unavailable.apply(e);
@@ -147,21 +159,19 @@ final class KafkaSource implements Source {
     }
 
     /** Commits the ends of the partitions that are new to the group, so that a successor does not begin at later ones. */
-    private void beginAtEnds(Map<String, List<PartitionInfo>> topics) {
-        Set<TopicPartition> partitions = topics.values().stream()
-                .flatMap(List::stream)
-                .map(info -> new TopicPartition(info.topic(), info.partition()))
-                .collect(Collectors.toSet());
+    private void beginAtEnds(String group, Set<TopicPartition> partitions) {
         List<TopicPartition> fresh = starts.newToGroup(partitions, consumer.committed(partitions));
-        if (fresh.isEmpty() || catalog.hasLostPositions(route.group())) {
+        if (fresh.isEmpty() || catalog.hasLostPositions(group)) {
             starts.beginAt(Map.of(), Map.of());
             return;
         }
-        Map<String, String> ids = catalog.ids(topics.keySet());
+        Map<String, String> ids = catalog.ids(topicsOf(partitions));
+        commitFirst(consumer.endOffsets(fresh, KafkaClients.ANSWER_WITHIN), ids);
+    }
+
+    private void commitFirst(Map<TopicPartition, Long> firstOffsets, Map<String, String> ids) {
         try {
-            consumer.commitSync(
-                    starts.beginAt(consumer.endOffsets(fresh, KafkaClients.ANSWER_WITHIN), ids),
-                    KafkaClients.ANSWER_WITHIN);
+            consumer.commitSync(starts.beginAt(firstOffsets, ids), KafkaClients.ANSWER_WITHIN);
         } catch (KafkaException e) {
             // A group that has members accepts the positions with the assignment.
             if (!lacksMembership(e)) {

@@ -22,8 +22,8 @@ final class KafkaStarts {
     private static final Pattern METADATA = Pattern.compile("topic=(\\S+) rules=(\\S+)");
 
     private final String rules;
-    /** The ends of the partitions whose earlier records the route leaves out. */
-    private final Map<TopicPartition, OffsetAndMetadata> ends = new HashMap<>();
+    /** The first positions of the group, in the partitions whose earlier records the route leaves out. */
+    private final Map<TopicPartition, OffsetAndMetadata> firstPositions = new HashMap<>();
 
     private boolean needsEnds;
 
@@ -60,11 +60,38 @@ final class KafkaStarts {
                 .toList();
     }
 
-    /** Notes the ends of those partitions, and returns them as positions. */
+    /**
+     * Returns the offsets at which a new group begins: in each partition, the earliest at which one of its predecessors would continue. A
+     * partition without an offset is read from its beginning.
+     *
+     * @param ends the ends of the partitions that the route reads
+     * @param predecessors the positions of each group
+     */
+    Map<TopicPartition, Long> inherited(
+            Map<TopicPartition, Long> ends,
+            Map<String, String> topicIds,
+            List<Map<TopicPartition, OffsetAndMetadata>> predecessors) {
+        Map<TopicPartition, Long> earliest = new HashMap<>();
+        Set<TopicPartition> unread = new HashSet<>();
+        for (Map<TopicPartition, OffsetAndMetadata> positions : predecessors) {
+            Set<TopicPartition> atEnd =
+                    needsEnds && !positions.isEmpty() ? Set.copyOf(newToGroup(ends.keySet(), positions)) : Set.of();
+            ends.forEach((partition, end) -> (atEnd.contains(partition)
+                            ? Optional.of(end)
+                            : offsetIn(topicIds.get(partition.topic()), positions.get(partition)))
+                    .ifPresentOrElse(
+                            offset -> earliest.merge(partition, offset, Math::min), () -> unread.add(partition)));
+        }
+        earliest.keySet().removeAll(unread);
+        return earliest;
+    }
+
+    /** Notes where the group begins in some partitions, and returns these offsets as positions. */
     Map<TopicPartition, OffsetAndMetadata> beginAt(Map<TopicPartition, Long> offsets, Map<String, String> topicIds) {
         needsEnds = false;
-        offsets.forEach((partition, end) -> ends.put(partition, position(end, topicIds.get(partition.topic()))));
-        return Map.copyOf(ends);
+        offsets.forEach((partition, offset) ->
+                firstPositions.put(partition, position(offset, topicIds.get(partition.topic()))));
+        return Map.copyOf(firstPositions);
     }
 
     /**
@@ -73,7 +100,12 @@ final class KafkaStarts {
      * @param committed null for none
      */
     Optional<Long> offset(TopicPartition partition, String topicId, OffsetAndMetadata committed) {
-        return Optional.ofNullable(committed == null ? ends.get(partition) : committed)
+        return offsetIn(topicId, committed == null ? firstPositions.get(partition) : committed);
+    }
+
+    /** Returns the offset of a position, unless the position is null or belongs to a deleted topic. */
+    private static Optional<Long> offsetIn(String topicId, OffsetAndMetadata stored) {
+        return Optional.ofNullable(stored)
                 .filter(position -> {
                     Matcher stated = METADATA.matcher(position.metadata());
                     return !stated.matches() || stated.group(1).equals(topicId);

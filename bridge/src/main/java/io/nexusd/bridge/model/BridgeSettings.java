@@ -125,7 +125,7 @@ public record BridgeSettings(
      *
      * @param engine the name of its engine
      * @param topics its rules in their order, at least one; for retained messages, all targets are the same table
-     * @param group the group whose members share the work; empty for a sink that works alone
+     * @param group the group whose members share the work; empty for a route that works alone
      * @param deadLetter where messages go that the other side will never accept: a topic of the mesh for a sink, a name of the engine for a
      *     source; empty: such a message stops the route
      * @param maxHops how often a message may have been written to an engine before, to be written again or published

@@ -13,15 +13,18 @@ import io.nexusd.bridge.engine.EngineException;
 import io.nexusd.bridge.mapping.Subjects;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import io.nexusd.bridge.model.BridgeSettings.Start;
+import io.nexusd.bridge.model.SourceGroups;
 import io.nexusd.bridge.model.TopicRule;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -33,6 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>What a killed bridge had not confirmed would come again only after {@link #ACK_WAIT}, and after newer records. So its successor replaces
  * the consumer by one that begins at the first unconfirmed record: {@code NAME--2} after {@code NAME}, and so on. The old one is deleted when
  * the new one exists, so the position is never lost. A work queue allows only one of them, but holds nothing except unconfirmed records.
+ * For the same reason, all meshes read a work queue under the {@linkplain SourceGroups#shared shared name}.
  */
 final class NatsConsumers {
     /** What a route knows from earlier connections, for the case that its consumer is deleted. */
@@ -52,10 +56,14 @@ final class NatsConsumers {
     /** The server delivers a record again after this time without a sign of work. */
     static final Duration ACK_WAIT = Duration.ofSeconds(30);
 
+    /** The server deletes the shared consumer of a route after this time without a reader. */
+    static final Duration SHARED_LINGER = Duration.ofHours(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(NatsConsumers.class);
     private static final String MANY_FILTERS_SINCE = "2.10.0";
     private static final Pattern PENDING_LIMIT =
             Pattern.compile("max ack pending exceeds system limit of ([0-9]{1,9})");
+    private static final Pattern NUMBERED = Pattern.compile("(.+)--([0-9]{1,9})");
     private static final int CHECK_MS = 100;
     /** So many checks take longer than an earlier request of this bridge can wait at the server. */
     private static final int MAX_CHECKS = (int) (NatsPulls.EXPIRY.toMillis() / CHECK_MS) + 10;
@@ -65,23 +73,29 @@ final class NatsConsumers {
     private final JetStreamManagement management;
     private final RouteSettings route;
     private final Memory memory;
-    private final Pattern own;
+    private final SourceGroups groups;
     private final String stream;
+    /** The consumers that the route had in the stream, in all meshes, the newest of a group last. */
+    private final List<String> related;
+
+    private final String group;
     /** Empty for all records. */
     private final List<String> filters;
 
-    private NatsConsumers(Connection connection, RouteSettings route, Memory memory)
+    private NatsConsumers(Connection connection, RouteSettings route, SourceGroups wanted, Memory memory)
             throws IOException, JetStreamApiException, EngineException {
         this.route = route;
         this.memory = memory;
         management = connection.jetStreamManagement();
-        own = Pattern.compile(Pattern.quote(route.group()) + "(?:--([0-9]{1,9}))?");
         List<String> carried = route.topics().stream()
                 .filter(rule -> rule.to().isPresent())
                 .map(rule -> rule.from().toString())
                 .toList();
         List<String> subjects = carried.isEmpty() ? route.filters() : carried;
-        stream = streamOf(subjects);
+        stream = streamOf(subjects, wanted);
+        groups = isQueue(management.getStreamInfo(stream)) ? SourceGroups.named(wanted.shared()) : wanted;
+        related = names(stream, groups::isRelated);
+        group = groups.choose(name -> !consumersOf(name).isEmpty());
         List<String> disjoint = Subjects.disjoint(subjects);
         // Older servers have one filter for a consumer. The rules of the route leave out the other records.
         filters = disjoint.size() == 1 || connection.getServerInfo().isSameOrNewerThanVersion(MANY_FILTERS_SINCE)
@@ -89,11 +103,16 @@ final class NatsConsumers {
                 : List.of();
     }
 
-    static StreamPosition open(Connection connection, RouteSettings route, Memory memory)
+    static StreamPosition open(Connection connection, RouteSettings route, SourceGroups wanted, Memory memory)
             throws IOException, JetStreamApiException, EngineException {
-        NatsConsumers consumers = new NatsConsumers(connection, route, memory);
-        List<String> names = consumers.names(consumers.stream);
-        return names.isEmpty() ? consumers.begin() : consumers.resume(names);
+        NatsConsumers consumers = new NatsConsumers(connection, route, wanted, memory);
+        List<String> names = consumers.consumersOf(consumers.group);
+        StreamPosition position = names.isEmpty() ? consumers.begin() : consumers.resume(names);
+        if (consumers.groups.isPerMesh()) {
+            consumers.retireShared();
+            consumers.warnOfAbsentMeshes();
+        }
+        return position;
     }
 
     /** Describes a rule whose records are all in other streams than the one that the route reads. */
@@ -111,8 +130,9 @@ final class NatsConsumers {
         return Optional.empty();
     }
 
-    /** The stream in which the group has a position, or else the first one. */
-    private String streamOf(List<String> subjects) throws IOException, JetStreamApiException, EngineException {
+    /** The stream in which this mesh has a position, or else another mesh, or else the first stream. */
+    private String streamOf(List<String> subjects, SourceGroups wanted)
+            throws IOException, JetStreamApiException, EngineException {
         Set<String> streams = new LinkedHashSet<>();
         for (String subject : subjects) {
             streams.addAll(management.getStreamNames(subject));
@@ -124,9 +144,11 @@ final class NatsConsumers {
         String chosen = streams.iterator().next();
         if (streams.size() > 1) {
             for (String candidate : streams) {
-                if (!names(candidate).isEmpty()) {
+                if (!names(candidate, wanted.own()::contains).isEmpty()) {
                     chosen = candidate;
                     break;
+                } else if (!names(candidate, wanted::isRelated).isEmpty()) {
+                    chosen = candidate;
                 }
             }
             LOG.warn(
@@ -138,17 +160,28 @@ final class NatsConsumers {
         return chosen;
     }
 
-    /** The consumers of the group, the newest last. The list of their states would lack those that have no leader. */
-    private List<String> names(String ofStream) throws IOException, JetStreamApiException {
+    /** The consumers of some groups, the newest last. The list of their states would lack those that have no leader. */
+    private List<String> names(String ofStream, Predicate<String> isWantedGroup)
+            throws IOException, JetStreamApiException {
         return management.getConsumerNames(ofStream).stream()
-                .filter(own.asMatchPredicate())
-                .sorted(Comparator.comparingInt(this::number))
+                .filter(name -> isWantedGroup.test(groupOf(name)))
+                .sorted(Comparator.comparingInt(NatsConsumers::number))
                 .toList();
     }
 
+    private List<String> consumersOf(String ofGroup) {
+        return related.stream().filter(name -> groupOf(name).equals(ofGroup)).toList();
+    }
+
     private StreamPosition begin() throws IOException, JetStreamApiException, EngineException {
-        StreamInfo info = streamInfo();
         boolean isNew = memory.created == null;
+        boolean beginsAtEnd = isNew && !memory.hasWaited && route.start() == Start.LATEST;
+        List<String> predecessors =
+                groups.predecessors(related.stream().map(NatsConsumers::groupOf).toList(), beginsAtEnd);
+        if (isNew && !predecessors.isEmpty()) {
+            return succeed(predecessors);
+        }
+        StreamInfo info = streamInfo();
         boolean isSameStream = !isNew && memory.created.isEqual(info.getCreateTime());
         long start = Math.max(1, info.getStreamState().getFirstSequence());
         if (isQueue(info)) {
@@ -157,14 +190,78 @@ final class NatsConsumers {
             }
         } else if (isSameStream) {
             start = memory.firstUnconfirmed;
-        } else if (isNew && !memory.hasWaited && route.start() == Start.LATEST) {
+        } else if (beginsAtEnd) {
             start = info.getStreamState().getLastSequence() + 1;
         }
-        StreamPosition position = position(info, create(route.group(), startingAt(info, start)), start, start);
+        StreamPosition position = position(info, create(group, startingAt(info, start)), start, start);
         if (!isNew && !isSameStream) {
             position.gap(0, "was created again");
         }
         return position;
+    }
+
+    /** Begins at the earliest position of other groups, and changes none of them. */
+    private StreamPosition succeed(List<String> predecessors)
+            throws IOException, JetStreamApiException, EngineException {
+        List<ConsumerInfo> consumers = new ArrayList<>();
+        for (String predecessor : predecessors) {
+            consumers.add(
+                    management.getConsumerInfo(stream, consumersOf(predecessor).getLast()));
+        }
+        StreamInfo info = streamInfo();
+        long end = info.getStreamState().getLastSequence() + 1;
+        long start = end;
+        long unread = end;
+        for (ConsumerInfo consumer : consumers) {
+            start = Math.min(start, firstUnconfirmed(consumer));
+            unread = Math.min(unread, StreamPosition.firstUnread(consumer, info.getConfiguration()));
+        }
+        StreamPosition position = position(info, create(group, startingAt(info, start)), unread, start);
+        if (consumers.stream().anyMatch(consumer -> consumer.getDelivered().getStreamSequence() >= end)) {
+            position.gap(0, "has lost its last records");
+        }
+        return position;
+    }
+
+    /**
+     * Lets the shared consumer expire, because an interest stream would keep all records for it. It is not deleted at once: a bridge that is not
+     * upgraded yet may still read from it, and then continue at its position.
+     */
+    private void retireShared() throws IOException, JetStreamApiException {
+        for (String name : consumersOf(groups.shared())) {
+            ConsumerConfiguration shared =
+                    management.getConsumerInfo(stream, name).getConsumerConfiguration();
+            if (shared.getInactiveThreshold() == null
+                    || shared.getInactiveThreshold().isZero()) {
+                management.addOrUpdateConsumer(
+                        stream,
+                        ConsumerConfiguration.builder(shared)
+                                .inactiveThreshold(SHARED_LINGER)
+                                .build());
+            }
+        }
+    }
+
+    /** Only an operator knows whether a mesh is gone for good, or its bridge is down and has yet to read the records. */
+    private void warnOfAbsentMeshes() throws IOException, JetStreamApiException {
+        List<String> others = related.stream()
+                .filter(name -> !List.of(group, groups.shared()).contains(groupOf(name)))
+                .toList();
+        if (others.isEmpty()
+                || management.getStreamInfo(stream).getConfiguration().getRetentionPolicy()
+                        != RetentionPolicy.Interest) {
+            return;
+        }
+        for (ConsumerInfo other : management.getConsumers(stream)) {
+            if (others.contains(other.getName()) && other.getNumWaiting() == 0) {
+                LOG.warn(
+                        "an interest stream keeps its records for a mesh that does not read now route={}; if that mesh is gone or has"
+                                + " another id, run: nats consumer rm {} {}",
+                        route.name(),
+                        stream,
+                        other.getName());
+            }
+        }
     }
 
     private StreamPosition resume(List<String> names) throws IOException, JetStreamApiException, EngineException {
@@ -182,16 +279,17 @@ final class NatsConsumers {
         long unread = Math.min(end, StreamPosition.firstUnread(consumer, info.getConfiguration()));
         boolean fits = Set.copyOf(filters).equals(Set.copyOf(StreamPosition.filtersOf(consumer)));
         if (!isAhead && (isInUse || (fits && consumer.getNumAckPending() == 0))) {
-            return position(
-                    info,
-                    create(name, ConsumerConfiguration.builder(consumer.getConsumerConfiguration())),
-                    unread,
-                    start);
+            ConsumerConfiguration.Builder kept = ConsumerConfiguration.builder(consumer.getConsumerConfiguration());
+            if (SHARED_LINGER.equals(consumer.getConsumerConfiguration().getInactiveThreshold())) {
+                // The route names a retired consumer as its group.
+                kept.inactiveThreshold(Duration.ZERO);
+            }
+            return position(info, create(name, kept), unread, start);
         }
         if (isQueue(info)) {
             management.deleteConsumer(stream, name);
         }
-        ConsumerInfo next = create(route.group() + "--" + (number(name) + 1), startingAt(info, start));
+        ConsumerInfo next = create(group + "--" + (number(name) + 1), startingAt(info, start));
         if (!isQueue(info)) {
             management.deleteConsumer(stream, name);
         }
@@ -262,9 +360,14 @@ final class NatsConsumers {
         return idle < IDLE_CHECKS;
     }
 
-    private int number(String name) {
-        Matcher matcher = own.matcher(name);
-        return matcher.matches() && matcher.group(1) != null ? Integer.parseInt(matcher.group(1)) : 1;
+    private static int number(String name) {
+        Matcher matcher = NUMBERED.matcher(name);
+        return matcher.matches() ? Integer.parseInt(matcher.group(2)) : 1;
+    }
+
+    private static String groupOf(String name) {
+        Matcher matcher = NUMBERED.matcher(name);
+        return matcher.matches() ? matcher.group(1) : name;
     }
 
     /** Creates a consumer, or applies changed settings to it. */

@@ -11,6 +11,7 @@ import io.nexusd.bridge.engine.Table;
 import io.nexusd.bridge.model.BridgeSettings.Direction;
 import io.nexusd.bridge.model.BridgeSettings.EngineSettings;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.SourceGroups;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -36,10 +37,10 @@ public final class NatsEngine implements Engine {
     }
 
     @Override
-    public Source openSource(RouteSettings route) throws EngineException {
+    public Source openSource(RouteSettings route, SourceGroups groups) throws EngineException {
         Connection connection = connections.openForReading("nexusd-bridge " + route.name());
         try {
-            return new NatsSource(connection, NatsConsumers.open(connection, route, memory), route);
+            return new NatsSource(connection, NatsConsumers.open(connection, route, groups, memory), route);
         } catch (IOException | JetStreamApiException | EngineException | RuntimeException e) {
             throw closed(connection, e);
         }

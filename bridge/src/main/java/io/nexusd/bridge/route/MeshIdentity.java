@@ -3,6 +3,8 @@ package io.nexusd.bridge.route;
 import io.nexusd.bridge.mapping.MeshIds;
 import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.model.Settings;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -10,12 +12,21 @@ import java.util.concurrent.CompletionStage;
 public interface MeshIdentity {
     /** Only a mesh that nobody has named gets an id, because the id takes a connection, rights and a retained message. */
     static MeshIdentity of(BridgeSettings bridge) {
-        return bridge.bridge().cluster().equals(Settings.Cluster.UNNAMED)
-                ? new RetainedMeshIds(bridge)
-                : () -> MeshIds.UNKNOWN;
+        String cluster = bridge.bridge().cluster();
+        return cluster.equals(Settings.Cluster.UNNAMED) ? new RetainedMeshIds(bridge) : () -> List.of(cluster);
     }
 
-    MeshIds ids();
+    /** What tells the mesh from others: its cluster id, or else its ids. Empty until the mesh has an id. */
+    List<String> names();
+
+    default MeshIds ids() {
+        return MeshIds.UNKNOWN;
+    }
+
+    /** Why the mesh may have no id, with the remedy; empty if the daemon has refused nothing. */
+    default Optional<String> refusal() {
+        return Optional.empty();
+    }
 
     /** Whether the ids have been read, or the daemon has refused that. */
     default boolean isRead() {

@@ -10,6 +10,7 @@ import io.nexusd.bridge.mapping.Decision;
 import io.nexusd.bridge.mapping.MeshLimits;
 import io.nexusd.bridge.mapping.SourceMapper;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.SourceGroups;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdException;
 import io.nexusd.model.Backoff;
@@ -77,6 +78,9 @@ final class RecordReader {
     private final SourceMapper mapper;
     private final MeshLimits limits;
     private final Engine engine;
+    /** Empty until the route knows where its position is. */
+    private final Supplier<Optional<SourceGroups>> groups;
+
     private final Supplier<Function<Message, CompletionStage<?>>> chains;
     private final BooleanSupplier mayRead;
     private final Optional<EngineDeadLetters> deadLetters;
@@ -115,6 +119,7 @@ final class RecordReader {
             SourceMapper mapper,
             MeshLimits limits,
             Engine engine,
+            Supplier<Optional<SourceGroups>> groups,
             Supplier<Function<Message, CompletionStage<?>>> chains,
             BooleanSupplier mayRead,
             Optional<EngineDeadLetters> deadLetters,
@@ -124,6 +129,7 @@ final class RecordReader {
         this.mapper = mapper;
         this.limits = limits;
         this.engine = engine;
+        this.groups = groups;
         this.chains = chains;
         this.mayRead = mayRead;
         this.deadLetters = deadLetters;
@@ -136,7 +142,12 @@ final class RecordReader {
     /** Reads until the route ends. */
     void run() {
         while (!isOver()) {
-            try (Source source = engine.openSource(settings)) {
+            Optional<SourceGroups> names = groups.get();
+            if (names.isEmpty()) {
+                waitForOutcomes(null, POLL);
+                continue;
+            }
+            try (Source source = engine.openSource(settings, names.get())) {
                 health.hazard(source.hazard());
                 if (blocking.isEmpty()) {
                     health.running();

@@ -12,6 +12,7 @@ import io.nexusd.model.Backoff;
 import io.nexusd.model.BoundedMap;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,8 @@ final class RetainedMeshIds implements MeshIdentity, MeshIds {
     private static final String NAME = "mesh-id";
     private static final Pattern ID = Pattern.compile("[0-9a-f]{1,16}");
     private static final int MAX_IDS = 1024;
+    private static final String REMEDY = "let the bridge subscribe, publish and retain on " + TOPICS
+            + "+, or set bridge.cluster to a name that no other mesh has";
 
     private final RouteThread thread = RouteThread.start(NAME);
     /** Slow in the end, because each denied call is in the audit log of the daemon. */
@@ -42,7 +45,10 @@ final class RetainedMeshIds implements MeshIdentity, MeshIds {
     private final CompletableFuture<Void> read = new CompletableFuture<>();
     private final CompletableFuture<Void> claimed = new CompletableFuture<>();
     private volatile boolean isFollowing;
+    private volatile boolean hasReadAll;
     private volatile String own = "";
+    /** Null before the first refusal. */
+    private volatile String refusal;
 
     // Used on the thread.
     /** The id that this bridge has found first, or has made up; empty before. */
@@ -51,12 +57,21 @@ final class RetainedMeshIds implements MeshIdentity, MeshIds {
     private boolean isStored;
     private boolean isWanted;
     private boolean isStoring;
-    private boolean hasWarned;
 
     /** Connects in the background. */
     RetainedMeshIds(BridgeSettings bridge) {
         client = MeshClients.connect(bridge.daemon(), bridge.bridge().name() + "/" + NAME, 1, thread);
         thread.execute(this::watch);
+    }
+
+    @Override
+    public List<String> names() {
+        return hasReadAll ? List.copyOf(known) : List.of();
+    }
+
+    @Override
+    public Optional<String> refusal() {
+        return Optional.ofNullable(refusal);
     }
 
     @Override
@@ -108,6 +123,7 @@ final class RetainedMeshIds implements MeshIdentity, MeshIds {
     private void onChange(RetainedChange change) {
         if (change.kind() == RetainedChange.Kind.CAUGHT_UP) {
             isFollowing = true;
+            hasReadAll = true;
             backoff.reset();
             read.complete(null);
         } else {
@@ -158,19 +174,18 @@ final class RetainedMeshIds implements MeshIdentity, MeshIds {
 
     private static boolean isRefusal(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof NexusdException refusal
-                && (refusal.isDenied() || refusal.reason() == NexusdException.Reason.REJECTED);
+        return cause instanceof NexusdException answer
+                && (answer.isDenied() || answer.reason() == NexusdException.Reason.REJECTED);
     }
 
     private void continueWithout(String problem) {
-        if (!hasWarned) {
-            hasWarned = true;
+        if (refusal == null) {
             LOG.warn(
-                    "the id of the mesh is not available, so loops are recognized by bridge.cluster alone problem=\"{}\"; let the"
-                            + " bridge subscribe, publish and retain on {}+, or give meshes that share an engine different values",
+                    "the id of the mesh is not available, so loops are recognized by bridge.cluster alone problem=\"{}\"; {}",
                     problem,
-                    TOPICS);
+                    REMEDY);
         }
+        refusal = problem + "; " + REMEDY;
         read.complete(null);
         claimed.complete(null);
     }

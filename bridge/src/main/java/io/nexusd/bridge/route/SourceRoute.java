@@ -5,6 +5,7 @@ import io.nexusd.bridge.mapping.MeshLimits;
 import io.nexusd.bridge.mapping.SourceMapper;
 import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.SourceGroups;
 import io.nexusd.client.NexusdClient;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,6 +35,7 @@ public final class SourceRoute implements Route {
                 new SourceMapper(bridge.bridge(), mesh.ids(), settings),
                 new MeshLimits(bridge.daemon().maxPayloadBytes()),
                 engine,
+                this::groups,
                 () -> client.newChain()::publishAsync,
                 mesh::isRead,
                 settings.deadLetter().isEmpty()
@@ -41,14 +43,30 @@ public final class SourceRoute implements Route {
                         : Optional.of(new EngineDeadLetters(name, settings, engine)),
                 ledger,
                 health);
+        if (settings.group().isEmpty()) {
+            var _ = mesh.claim();
+        }
         thread.execute(reader::run);
+    }
+
+    /** Empty while the mesh has no id. Under a name without the id, the route would share its records with other meshes. */
+    private Optional<SourceGroups> groups() {
+        return settings.group().isEmpty()
+                ? Optional.of(mesh.names())
+                        .filter(names -> !names.isEmpty())
+                        .map(names -> SourceGroups.ofMesh(settings.name(), names))
+                : Optional.of(SourceGroups.named(settings.group()));
     }
 
     @Override
     public RouteStatus status() {
-        boolean isWaiting = !mesh.isRead() && client.connection().isConnected();
+        boolean isWaiting =
+                (!mesh.isRead() || groups().isEmpty()) && client.connection().isConnected();
         RouteHealth.State state = isWaiting
-                ? new RouteHealth.State(RouteStatus.Phase.CONNECTING, "has not read the id of the mesh yet")
+                ? new RouteHealth.State(
+                        RouteStatus.Phase.CONNECTING,
+                        "waits for the id of the mesh"
+                                + mesh.refusal().map(refusal -> ": " + refusal).orElse(""))
                 : health.state();
         return RouteStatus.of(settings, state, client.connection(), ledger.balance());
     }

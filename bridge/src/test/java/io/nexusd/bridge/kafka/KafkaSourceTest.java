@@ -101,7 +101,7 @@ class KafkaSourceTest {
                 new KafkaStarts(route, start == Start.LATEST),
                 route,
                 failure -> new EngineException(failure.getMessage(), failure));
-        source.subscribe();
+        source.subscribe("group", List.of());
         // The mock assigns known partitions at once and without notice, unlike a group.
         consumer.rebalance(List.of());
         return source;
@@ -134,6 +134,24 @@ class KafkaSourceTest {
         records.forEach(source::confirm);
         source.close();
         assertThat(consumer.closed()).isTrue();
+    }
+
+    @Test
+    void shouldInheritInEachPartitionTheEarliestStartOfAnyPredecessor() {
+        KafkaStarts starts = new KafkaStarts(route(Start.LATEST, "", "a.*"), true);
+        KafkaStarts otherRules = new KafkaStarts(route(Start.LATEST, "", "a.x"), true);
+        TopicPartition ofOtherTopic = new TopicPartition("a.y", 0);
+        Map<TopicPartition, Long> ends = Map.of(FIRST, 9L, SECOND, 9L, ofOtherTopic, 9L);
+        Map<String, String> ids = Map.of("a.x", "x", "a.y", "y");
+        Map<TopicPartition, OffsetAndMetadata> all = Map.of(
+                FIRST, starts.position(3, "x"), SECOND, starts.position(7, "x"), ofOtherTopic, starts.position(4, "y"));
+        Map<TopicPartition, OffsetAndMetadata> onlyFirst = Map.of(FIRST, otherRules.position(5, "x"));
+
+        assertThat(starts.inherited(ends, ids, List.of(all, onlyFirst))).isEqualTo(Map.of(FIRST, 3L, ofOtherTopic, 4L));
+        assertThat(starts.inherited(ends, ids, List.of(onlyFirst))).isEqualTo(Map.of(FIRST, 5L, ofOtherTopic, 9L));
+        assertThat(starts.inherited(ends, ids, List.of(all, Map.of()))).isEmpty();
+        assertThat(starts.inherited(ends, Map.of("a.x", "new", "a.y", "y"), List.of(all)))
+                .isEqualTo(Map.of(ofOtherTopic, 4L));
     }
 
     @Test

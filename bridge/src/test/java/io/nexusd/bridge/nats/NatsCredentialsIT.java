@@ -11,6 +11,7 @@ import io.nexusd.bridge.engine.Sink;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.mapping.Routes;
 import io.nexusd.bridge.model.BridgeSettings.EngineSettings;
+import io.nexusd.bridge.model.SourceGroups;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.NatsServer;
 import io.nexusd.testkit.Openssl;
@@ -114,7 +115,8 @@ class NatsCredentialsIT {
     @CsvSource({"noapi, $JS.API.STREAM.NAMES", "nopull, $JS.API.CONSUMER.MSG.NEXT"})
     void shouldSayWhyASourceCannotRead(String user, String subject) {
         assertThatThrownBy(() -> {
-                    try (Source source = engine("127.0.0.1", "ca.crt", user).openSource(Routes.source("a.>", "a", 1))) {
+                    try (Source source = engine("127.0.0.1", "ca.crt", user)
+                            .openSource(Routes.source("a.>", "a", 1), SourceGroups.named("group"))) {
                         await().pollInSameThread()
                                 .until(() ->
                                         !source.poll(1, Duration.ofMillis(100)).isEmpty());

@@ -10,6 +10,7 @@ import io.nexusd.bridge.engine.EngineException;
 import io.nexusd.bridge.engine.InboundRecord;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.model.BridgeSettings;
+import io.nexusd.bridge.model.SourceGroups;
 import io.nexusd.testkit.NatsServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,7 +88,7 @@ class NatsSourceIT {
                 .orElseThrow()
                 .settings();
         return new NatsEngine(settings.engines().get("nats"))
-                .openSource(settings.routes().get("in"));
+                .openSource(settings.routes().get("in"), SourceGroups.ofMesh("in", List.of("shop")));
     }
 
     private static InboundRecord next(Source source) throws EngineException {

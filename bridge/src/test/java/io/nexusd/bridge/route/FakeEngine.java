@@ -8,6 +8,7 @@ import io.nexusd.bridge.engine.Sink;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.engine.Table;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.SourceGroups;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -67,7 +68,7 @@ final class FakeEngine implements Engine {
     }
 
     @Override
-    public Source openSource(RouteSettings route) {
+    public Source openSource(RouteSettings route, SourceGroups groups) {
         throw new UnsupportedOperationException();
     }
 

@@ -16,6 +16,7 @@ import io.nexusd.bridge.mapping.Routes;
 import io.nexusd.bridge.mapping.SourceMapper;
 import io.nexusd.bridge.model.BridgeSettings.Identity;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.SourceGroups;
 import io.nexusd.bridge.route.RouteStatus.Phase;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdException;
@@ -88,7 +89,7 @@ class RecordReaderTest {
         }
 
         @Override
-        public Source openSource(RouteSettings route) throws EngineException {
+        public Source openSource(RouteSettings route, SourceGroups groups) throws EngineException {
             if (random.nextInt(4) == 0) {
                 throw new EngineException("connection refused");
             }
@@ -137,8 +138,17 @@ class RecordReaderTest {
                 : Optional.of(new EngineDeadLetters("bridge/route", settings, engine));
         SourceMapper mapper = new SourceMapper(new Identity("bridge", "default", 0), MeshIds.UNKNOWN, settings);
         MeshLimits limits = new MeshLimits(maxPayloadBytes);
-        reader =
-                new RecordReader(settings, mapper, limits, engine, this::newChain, () -> true, letters, ledger, health);
+        reader = new RecordReader(
+                settings,
+                mapper,
+                limits,
+                engine,
+                () -> Optional.of(SourceGroups.named("group")),
+                this::newChain,
+                () -> true,
+                letters,
+                ledger,
+                health);
         thread = new Thread(reader::run);
         thread.start();
     }

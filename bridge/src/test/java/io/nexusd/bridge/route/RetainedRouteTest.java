@@ -13,6 +13,7 @@ import io.nexusd.bridge.engine.Sink;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.engine.Table;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.SourceGroups;
 import io.nexusd.bridge.route.RouteStatus.Phase;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.MessageEvent;
@@ -102,7 +103,7 @@ class RetainedRouteTest {
         }
 
         @Override
-        public Source openSource(RouteSettings settings) {
+        public Source openSource(RouteSettings settings, SourceGroups groups) {
             throw new AssertionError("this route has no source");
         }
 

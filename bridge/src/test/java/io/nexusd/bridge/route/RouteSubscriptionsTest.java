@@ -11,6 +11,7 @@ import io.nexusd.bridge.engine.Sink;
 import io.nexusd.bridge.engine.Source;
 import io.nexusd.bridge.engine.Table;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.SourceGroups;
 import io.nexusd.bridge.route.RouteStatus.Phase;
 import io.nexusd.proto.sidecar.ListDurablesResponse;
 import io.nexusd.transport.grpc.GrpcFrames;
@@ -57,7 +58,7 @@ class RouteSubscriptionsTest {
         }
 
         @Override
-        public Source openSource(RouteSettings settings) {
+        public Source openSource(RouteSettings settings, SourceGroups groups) {
             throw new AssertionError("these routes have no source");
         }
 

@@ -12,6 +12,7 @@ import io.nexusd.bridge.engine.Table;
 import io.nexusd.bridge.mapping.Routes;
 import io.nexusd.bridge.mapping.Skipped;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
+import io.nexusd.bridge.model.SourceGroups;
 import io.nexusd.client.NexusdException;
 import io.nexusd.client.RetainedMessage;
 import io.nexusd.client.RetainedVersion;
@@ -77,7 +78,7 @@ class TableReaderTest {
         }
 
         @Override
-        public Source openSource(RouteSettings route) {
+        public Source openSource(RouteSettings route, SourceGroups groups) {
             throw new UnsupportedOperationException();
         }
 
