@@ -21,6 +21,8 @@ public final class Spread<K, C> {
     private final BinaryOperator<C> merge;
     private final Function<Map<K, C>, List<Note>> notes;
     private final Map<K, C> unrelayed;
+    private boolean isUrgent;
+    private boolean hasFlushedSinceTick;
 
     /**
      * Creates the spread of one kind of state.
@@ -45,11 +47,21 @@ public final class Spread<K, C> {
     public void relay(K key, C change) {
         if (isRelaying()) {
             unrelayed.merge(key, change, merge);
+            isUrgent = true;
         }
     }
 
     /** The same for a change that came with a note, whose sender may rely on this node to relay it. */
     public void relay(K key, C change, Note source) {
+        relayInBatches(key, change, source);
+        isUrgent |= isRelayed(source);
+    }
+
+    /**
+     * The same for a change that may wait for the next {@link #tick}, if others were relayed since the last one. Every node relays every
+     * change, so changes of all members would otherwise cost the mesh the square of its size in notes.
+     */
+    public void relayInBatches(K key, C change, Note source) {
         if (isRelayed(source)) {
             unrelayed.merge(key, change, merge);
         }
@@ -70,9 +82,16 @@ public final class Spread<K, C> {
         return peers.isSparse();
     }
 
-    /** Sends the changes that have waited since the last call. */
+    /** To be called about once a second, before a {@link #flush}, if changes are relayed in batches. */
+    public void tick() {
+        hasFlushedSinceTick = false;
+    }
+
+    /** Sends the changes that are due. */
     public void flush() {
-        if (!unrelayed.isEmpty()) {
+        if (!unrelayed.isEmpty() && (isUrgent || !hasFlushedSinceTick || peers.isDraining(peers.self()))) {
+            isUrgent = false;
+            hasFlushedSinceTick = true;
             List<Note> due = peers.isRestricted(peers.self()) ? List.of() : notes.apply(unrelayed);
             unrelayed.clear();
             due.forEach(peers::sendToNeighbours);

@@ -77,7 +77,7 @@ final class OriginMerge {
                 .filter(Objects::nonNull)
                 .toList();
         isInterrupted |= !added.isEmpty() && origin.isGivenUp;
-        boolean isNews = isUnheard || !added.isEmpty() || (isNew && fact.getLostAt() > 0);
+        boolean isNews = isUnheard || (isNew && fact.getLostAt() > 0);
         long endedNs = clock.nowNs() - fact.getEndedAgoMs() * 1_000_000;
         // A note of a killed process can arrive after its successor. Its log would then be awaited, and reported as
         // lost, a second time.
@@ -128,6 +128,7 @@ final class OriginMerge {
         if (fact.getSealedAt() > 0 && (isOfSender || isRelayed)) {
             peers.onDraining(new NodeId(origin.id));
         }
+        boolean isAnnounced = false;
         if (fact.getSealedAt() > origin.sealedAt) {
             origin.sealedAt = fact.getSealedAt();
             origin.endedNs = endedNs;
@@ -138,14 +139,14 @@ final class OriginMerge {
                     && !origin.topics.isEmpty()) {
                 origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
                 news.announceAhead(origin);
-                isNews = false;
+                isAnnounced = true;
             } else if (isOfSender && !isRelayed) {
                 // A node that is cut off from it would take its silence for a loss.
                 news.announce(List.of(origin));
             }
         }
-        if (isNews && fact.getEndedAgoMs() < MAX_RELAYED_AGE_MS) {
-            news.spread.relay(origin, new LinkedHashSet<>(added), note);
+        if (!isAnnounced && fact.getEndedAgoMs() < MAX_RELAYED_AGE_MS) {
+            relay(origin, isNews, added, note);
         }
         // The sender's own note precedes its messages, even if the topics are known by another way.
         List<String> newTopics = isOfSender ? fact.getTopicsList() : added;
@@ -159,6 +160,15 @@ final class OriginMerge {
         } else if (!newTopics.isEmpty() && origins.isPassedOver(origin)) {
             interruptions.accept(
                     new Interrupted(origin.id, newTopics, origin.received, origin.absentSince, true, 0, List.of()));
+        }
+    }
+
+    /** The topics of a running origin can wait: it names them itself before its messages, and a resume reads them when they arrive. */
+    private void relay(Origin origin, boolean hasOtherNews, List<String> topics, Note source) {
+        if (hasOtherNews || (!topics.isEmpty() && (origin.sealedAt > 0 || origin.holders.isEmpty()))) {
+            news.spread.relay(origin, new LinkedHashSet<>(topics), source);
+        } else if (!topics.isEmpty()) {
+            news.spread.relayInBatches(origin, new LinkedHashSet<>(topics), source);
         }
     }
 

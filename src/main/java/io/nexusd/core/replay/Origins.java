@@ -366,6 +366,7 @@ final class Origins {
         long nowNs = clock.nowNs();
         freezes.onActive();
         news.briefings.trim();
+        news.spread.tick();
         for (Origin origin : List.copyOf(origins.values())) {
             noteAbsence(origin, nowNs - tickedNs);
             long unchangedNs = nowNs - origin.changedNs;

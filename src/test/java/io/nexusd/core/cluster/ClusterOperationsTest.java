@@ -76,6 +76,37 @@ class ClusterOperationsTest {
     }
 
     @Test
+    void shouldRelayChangesThatCanWaitOnceBetweenTwoTicksOrWithAnUrgentOne() {
+        becomeSparse();
+        for (long revision = 1; revision <= 3; revision++) {
+            spread.relayInBatches(FAR, revision, news(revision, true));
+            spread.flush();
+        }
+        assertThat(sent).containsExactly(new Sent(NEAR, news(1, true)));
+
+        spread.tick();
+        spread.flush();
+        spread.relayInBatches(FAR, 5L, news(5, true));
+        spread.relay(FAR, 4L);
+        spread.flush();
+
+        assertThat(sent).extracting(Sent::note).containsExactly(news(1, true), news(3, true), news(5, true));
+    }
+
+    @Test
+    void shouldHoldBackNoChangeInADrain() {
+        becomeSparse();
+        spread.relay(FAR, 1L);
+        spread.flush();
+        spread.relayInBatches(FAR, 2L, news(2, true));
+
+        peers.onDraining(SELF);
+        spread.flush();
+
+        assertThat(sent).extracting(Sent::note).containsExactly(news(1, true), news(2, true));
+    }
+
+    @Test
     void shouldRelayForASenderWhoseMeshIsSparseAlready() {
         spread.relay(FAR, 2L, news(2, true));
         spread.flush();
