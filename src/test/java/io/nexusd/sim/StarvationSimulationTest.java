@@ -7,12 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Meshes in which all nodes are short of CPU time. */
+/** Meshes whose nodes are short of CPU time. */
 @Simulated
 @LongRun
 class StarvationSimulationTest {
@@ -33,8 +34,31 @@ class StarvationSimulationTest {
         assertThat(Members.declaredDead(sim)).containsExactly("n5");
     }
 
-    /** Returns the nodes that were removed in the meantime. */
-    static Set<String> starve(int nodes, int fullMeshLimit, long dialsPerNode) {
+    @Test
+    void shouldConfirmTheFirstJobsOfManySidecarsAtServersThatLag() {
+        int servers = 3;
+        int groups = 10;
+        Simulation sim = sidecars(servers + 2 * groups, 16);
+        List<Publisher> publishers = new ArrayList<>();
+        for (int node = servers; node < sim.nodes().size(); node++) {
+            sim.worker("s" + node % groups, "jobs/" + node % groups, node);
+            publishers.add(sim.publisher(node).with(job -> job.orderKey("k")));
+        }
+        sim.run(ofSeconds(10));
+
+        sim.nodes().subList(0, servers).forEach(node -> node.daemon().host.throttle(ofMillis(8)));
+        for (int job = 0; job < 150; job++) {
+            publishers.get(job % publishers.size()).publish("jobs/" + job % groups, 1);
+            sim.run(ofMillis(100));
+        }
+
+        publishers.forEach(Publisher::awaitConfirmed);
+        sim.await("the jobs", () -> sim.ledger.missing().findAny().isEmpty());
+        assertThat(Members.declaredDead(sim)).isEmpty();
+    }
+
+    /** A whole mesh of three servers, and sidecars. */
+    private static Simulation sidecars(int nodes, int fullMeshLimit) {
         Simulation sim = Members.machines(1, nodes, fullMeshLimit);
         sim.nodes().subList(3, nodes).forEach(node -> node.set("node.role", "sidecar"));
         for (SimNode node : sim.nodes()) {
@@ -42,6 +66,12 @@ class StarvationSimulationTest {
             sim.run(ofMillis(20));
         }
         Members.awaitWhole(sim, sim.nodes(), ofSeconds(60));
+        return sim;
+    }
+
+    /** Returns the nodes that were removed in the meantime. */
+    static Set<String> starve(int nodes, int fullMeshLimit, long dialsPerNode) {
+        Simulation sim = sidecars(nodes, fullMeshLimit);
         sim.subscriber("events", nodes - 1);
         sim.worker("workers", "events", nodes - 2);
         sim.publisher(nodes - 3).every(ofSeconds(1), "events");

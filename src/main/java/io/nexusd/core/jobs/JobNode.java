@@ -541,7 +541,7 @@ public final class JobNode {
             waits = holders.advance();
             stopIfDue();
             submitter.advance();
-            waits |= !submitter.isEmpty();
+            waits |= submitter.needsPolls();
             store.advanceKeys();
             grants.offerHere();
             waits |= workers.pull(pauses::holds);

@@ -50,7 +50,6 @@ public final class Submitter {
     /** It covers a failover, and ends before the default timeout of the clients. */
     static final long TIMEOUT_NS = 20_000_000_000L;
 
-    private static final long RETRY_NS = 20_000_000L;
     private static final int NOTE_BYTES = 512 * 1024;
     /** The jobs of a key that was told to wait, in one note. */
     private static final int WAITING_JOBS = 32;
@@ -113,6 +112,11 @@ public final class Submitter {
         private NodeId receiver;
         private long serial;
         private long retryNs = peers.clock().nowNs();
+        private final RetryPace pace = new RetryPace(retryNs);
+
+        /** Whether the last note has only asked a server for the holder. */
+        private boolean isSeeking;
+
         /** What a server has last said of the holder. */
         private String problem = "";
 
@@ -125,6 +129,19 @@ public final class Submitter {
             for (int i = first.size() - 1; i >= 0; i--) {
                 items.addFirst(first.get(i));
             }
+        }
+
+        void onDeclined() {
+            long nowNs = peers.clock().nowNs();
+            retryNs = nowNs + RetryPace.SHORTEST_NS;
+            pace.onDeclined(receiver, nowNs);
+        }
+
+        /** The answer of another node causes an advance by itself, and a tick is early enough for a timeout. */
+        boolean needsPolls() {
+            return sent.isEmpty() && asked.isEmpty()
+                    ? pace.needsPolls(peers.clock().nowNs())
+                    : receiver.equals(peers.self());
         }
 
         void rewind() {
@@ -207,6 +224,8 @@ public final class Submitter {
                     onVerdicts(outbox, note.getVerdicts());
                 } else if (!outbox.asked.isEmpty()) {
                     onPromises(outbox, note.getVerdicts());
+                } else if (outbox.isSeeking) {
+                    outbox.pace.onDeclined(from, peers.clock().nowNs());
                 }
             }
         }
@@ -216,9 +235,10 @@ public final class Submitter {
         List<Item> asked = outbox.asked;
         outbox.asked = List.of();
         if (verdicts.getJobsCount() != asked.size()) {
-            outbox.retryNs = peers.clock().nowNs() + RETRY_NS;
+            outbox.onDeclined();
             return;
         }
+        outbox.pace.onProgress(peers.clock().nowNs());
         Map<List<String>, Refused> refusedKeys = new HashMap<>();
         for (int i = 0; i < asked.size(); i++) {
             Item item = asked.get(i);
@@ -260,9 +280,10 @@ public final class Submitter {
             // The owner has taken nothing. A repeated job would make the next owner ask all workers for it.
             sent.forEach(item -> item.sequence = item.isRepeated ? item.sequence : 0);
             outbox.putBack(sent);
-            outbox.retryNs = peers.clock().nowNs() + RETRY_NS;
+            outbox.onDeclined();
             return;
         }
+        outbox.pace.onProgress(peers.clock().nowNs());
         Copies copies = new Copies(verdicts.getCopies(), verdicts.getDisks());
         List<Item> again = new ArrayList<>();
         Map<List<String>, Refused> refusedKeys = new HashMap<>();
@@ -287,7 +308,7 @@ public final class Submitter {
             long nowNs = peers.clock().nowNs();
             // The holder answers, so the wait is backpressure and no failure.
             outbox.items.forEach(item -> item.untilNs = nowNs + TIMEOUT_NS);
-            outbox.retryNs = again.size() == sent.size() ? nowNs + RETRY_NS : nowNs;
+            outbox.retryNs = again.size() == sent.size() ? nowNs + RetryPace.SHORTEST_NS : nowNs;
         }
     }
 
@@ -351,6 +372,16 @@ public final class Submitter {
         return outboxes.isEmpty();
     }
 
+    /** Whether something may be due before the next tick. */
+    public boolean needsPolls() {
+        for (Outbox outbox : outboxes.values()) {
+            if (outbox.needsPolls()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     public void advance() {
         if (!isEmpty()) {
             outboxes.values().forEach(this::advance);
@@ -387,14 +418,26 @@ public final class Submitter {
                 ? holders.find(holders.claim(name))
                 : outbox.owner.choose(outbox.items.element().sequence, () -> ++sequence);
         if (receiver.isPresent()) {
+            if (outbox.isSeeking) {
+                outbox.isSeeking = false;
+                outbox.pace.onProgress(nowNs);
+            }
             sendNext(outbox, receiver.get());
         } else if (outbox.lane.isKeyed() && peers.placement().isOutranked()) {
-            // The servers choose the holder.
-            peers.placement().owners(name).stream()
-                    .findFirst()
-                    .ifPresent(server -> send(outbox, server, List.of(), false));
-            outbox.retryNs = nowNs + RETRY_NS;
+            seekHolder(outbox, nowNs);
         }
+    }
+
+    /** The servers choose the holder. */
+    private void seekHolder(Outbox outbox, long nowNs) {
+        peers.placement().owners(outbox.lane.name()).stream()
+                .findFirst()
+                .filter(server -> outbox.pace.isDue(server, nowNs))
+                .ifPresent(server -> {
+                    send(outbox, server, List.of(), false);
+                    outbox.isSeeking = true;
+                    outbox.pace.onAsked(server, nowNs);
+                });
     }
 
     /** Asks the chosen owner for promises, or submits jobs. A job without a key goes to the owner that has promised room for it. */
@@ -405,6 +448,10 @@ public final class Submitter {
                 : peers.placement().owners(outbox.lane.name());
         NodeId promiser = outbox.items.element().promiser;
         NodeId receiver = promiser != null && owners.contains(promiser) ? promiser : chosen;
+        if (!outbox.pace.isDue(
+                unasked.isEmpty() ? receiver : chosen, peers.clock().nowNs())) {
+            return;
+        }
         List<Item> next = unasked.isEmpty() || outbox.hasAsked
                 ? next(
                         outbox,

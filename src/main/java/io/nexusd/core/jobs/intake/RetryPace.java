@@ -1,0 +1,56 @@
+package io.nexusd.core.jobs.intake;
+
+import io.nexusd.model.NodeId;
+
+/**
+ * Decides when a note that a server has declined is repeated. The pause is a quarter of the time for which that server has been declining,
+ * so the end of a handover is noticed soon, and many sidecars do not overload a server that lags. Not thread-safe.
+ */
+final class RetryPace {
+    static final long SHORTEST_NS = 20_000_000L;
+
+    /** The time between two ticks. */
+    static final long LONGEST_NS = 1_000_000_000L;
+
+    private static final int WAITED_PER_PAUSE = 4;
+
+    /** Null unless the last note was declined, or is a question. */
+    private NodeId server;
+
+    private long sinceNs;
+    private long dueNs;
+    private boolean isUnanswered;
+
+    RetryPace(long nowNs) {
+        sinceNs = nowNs;
+    }
+
+    /** A question is on its way. Another one would only wait behind it. */
+    void onAsked(NodeId receiver, long nowNs) {
+        onDeclined(receiver, nowNs);
+        dueNs = nowNs + LONGEST_NS;
+        isUnanswered = true;
+    }
+
+    void onDeclined(NodeId receiver, long nowNs) {
+        sinceNs = receiver.equals(server) ? sinceNs : nowNs;
+        server = receiver;
+        dueNs = nowNs + Math.clamp((nowNs - sinceNs) / WAITED_PER_PAUSE, SHORTEST_NS, LONGEST_NS);
+        isUnanswered = false;
+    }
+
+    void onProgress(long nowNs) {
+        server = null;
+        sinceNs = nowNs;
+        isUnanswered = false;
+    }
+
+    boolean isDue(NodeId receiver, long nowNs) {
+        return !receiver.equals(server) || dueNs - nowNs <= 0;
+    }
+
+    /** Whether the wait is so young that the next tick would prolong it noticeably. */
+    boolean needsPolls(long nowNs) {
+        return !isUnanswered && nowNs - sinceNs < LONGEST_NS;
+    }
+}
