@@ -186,7 +186,7 @@ public final class DialerVerticle extends VerticleBase {
         bus.on(Gossip.SEND, memberLinks::send);
         bus.on(Gossip.LINK_SILENT, supervisor::onSilent);
         bus.on(Membership.PEER_DOWN, this::onPeerDown);
-        bus.on(Membership.PEER_SUSPECTED, supervisor::onSuspected);
+        bus.on(Membership.PEER_SUSPECTED, peer -> supervisor.onSuspected(peer, plan.isSparse()));
         bus.on(Notes.SEND, note -> channels.send(note, NoteQueue.Priority.NORMAL));
         bus.on(Notes.SEND_HANDOVER, note -> channels.send(note, NoteQueue.Priority.HANDOVER));
         bus.on(Notes.SEND_BULK, note -> channels.send(note, NoteQueue.Priority.BULK));

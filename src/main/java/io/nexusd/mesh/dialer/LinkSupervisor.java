@@ -6,6 +6,7 @@ import io.nexusd.bus.Links;
 import io.nexusd.bus.Links.LocalHeartbeat;
 import io.nexusd.bus.Membership.PeerSuspected;
 import io.nexusd.model.Endpoint;
+import io.nexusd.model.FalseAlarms;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
@@ -61,6 +62,7 @@ final class LinkSupervisor {
     private final Supplier<Settings> settings;
     private final ClosedLinkHandler handler;
     private final Set<NodeId> suspected = new HashSet<>();
+    private final FalseAlarms alarms = new FalseAlarms();
     private final Set<NodeId> renewing = new HashSet<>();
     private final LinkRenewals renewals = new LinkRenewals(new SplittableRandom());
     /** Read by metrics scrapes on other threads. */
@@ -110,9 +112,9 @@ final class LinkSupervisor {
         renewOutdated();
     }
 
-    /** Whether this event loop keeps being late. A single delay is a start or a freeze, after which it runs as before. */
+    /** Whether this event loop or several members keep being late. A single delay is a start or a freeze, after which a node runs as before. */
     boolean isStarved() {
-        return delays > 1;
+        return delays > 1 || alarms.patience(MonotonicClock.nowMs()) > 2;
     }
 
     /** Closes the links that changed settings of TLS do not allow; they are dialed again. */
@@ -168,11 +170,11 @@ final class LinkSupervisor {
                         .isPresent();
     }
 
-    void onSuspected(PeerSuspected peer) {
+    void onSuspected(PeerSuspected peer, boolean isSparse) {
         if (peer.suspected()) {
             suspected.add(peer.id());
-        } else {
-            suspected.remove(peer.id());
+        } else if (suspected.remove(peer.id()) && isSparse) {
+            alarms.add(peer.id(), MonotonicClock.nowMs());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.nexusd.mesh.gossip;
 
 import io.nexusd.mesh.gossip.MembershipEvent.SuspicionChanged;
+import io.nexusd.model.FalseAlarms;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.proto.mesh.GossipFrame.Dead;
@@ -24,6 +25,9 @@ final class FailureDetector {
     /** A member with a long interval of heartbeats is removed after this number of its intervals, not after the peer timeout. */
     private static final long DEAD_INTERVALS = 3;
 
+    /** The most intervals by which false alarms postpone a probe. Recovery expects an accusation within ten seconds. */
+    private static final int MAX_EXTRA_INTERVALS = 5;
+
     private final OwnState own;
     private final Members members;
     private final MemberTable table;
@@ -31,6 +35,7 @@ final class FailureDetector {
     private final Probes probes;
     private final RumourQueue queue;
     private final OwnLag lag;
+    private final FalseAlarms alarms;
     private final Map<NodeId, Suspicion> suspicions = new LinkedHashMap<>();
     /** When any member was last heard, by {@link OwnLag#awakeMs}. */
     private long contactMs;
@@ -42,7 +47,8 @@ final class FailureDetector {
             Neighbourhood neighbourhood,
             Probes probes,
             RumourQueue queue,
-            OwnLag lag) {
+            OwnLag lag,
+            FalseAlarms alarms) {
         this.own = own;
         this.members = members;
         this.table = table;
@@ -50,6 +56,7 @@ final class FailureDetector {
         this.probes = probes;
         this.queue = queue;
         this.lag = lag;
+        this.alarms = alarms;
     }
 
     /** Suspects, replaces and removes silent members. To be called several times per interval, with the period of the calls. */
@@ -100,8 +107,11 @@ final class FailureDetector {
             return;
         }
         show(member, true, member.silentMs(nowMonoMs), events);
-        Probes.Outcome outcome =
-                known != null && known.isOwn() ? Probes.Outcome.OPEN : probes.probe(member, table.beaconIntervalMs());
+        long probeIntervals = SUSPECT_INTERVALS + Math.min(MAX_EXTRA_INTERVALS, alarms.patience(nowMonoMs) - 1);
+        if ((known != null && known.isOwn()) || member.silentMs(nowMonoMs) <= probeIntervals * intervalMs(member)) {
+            return;
+        }
+        Probes.Outcome outcome = probes.probe(member, table.beaconIntervalMs());
         if (outcome == Probes.Outcome.OPEN) {
             return;
         }
@@ -124,8 +134,8 @@ final class FailureDetector {
         Suspicion suspicion = suspicions.get(member.id());
         long nowMs = lag.awakeMs();
         long timeoutMs = timeoutMs(member.beaconIntervalMs());
-        boolean isProven =
-                suspicion.isProven(own.id(), neighbourhood.watchers(member) - 1, timeoutMs * lag.patience(), nowMs);
+        boolean isProven = suspicion.isProven(
+                own.id(), neighbourhood.watchers(member) - 1, timeoutMs * patience(nowMonoMs), nowMs);
         boolean isCondemned = nowMs >= suspicion.verdictDueMs();
         if (isProven || (isCondemned && !isAudible(member, nowMonoMs))) {
             remove(member, suspicion, events);
@@ -137,7 +147,8 @@ final class FailureDetector {
             acquit(member, nowMonoMs, events);
         } else if (!suspicion.isOwn()
                 && suspicion.verdictDueMs() == Suspicion.NEVER
-                && nowMs - suspicion.rumouredAtMs() > 2 * Suspicion.LONGEST_TIMEOUT * timeoutMs) {
+                && nowMs - suspicion.rumouredAtMs()
+                        > 2 * Suspicion.LONGEST_TIMEOUT * timeoutMs * alarms.patience(nowMonoMs)) {
             // The accusers have ended themselves, and the member has new neighbours.
             acquit(member, nowMonoMs, events);
         }
@@ -184,8 +195,8 @@ final class FailureDetector {
             return;
         }
         long dueMs = suspicion.rumouredAtMs() == Suspicion.NEVER
-                ? lag.awakeMs() + 2 * timeoutMs(0) * lag.patience()
-                : suspicion.rumouredAtMs() + SUSPECT_INTERVALS * table.beaconIntervalMs() * lag.patience();
+                ? lag.awakeMs() + 2 * timeoutMs(0) * patience(nowMonoMs)
+                : suspicion.rumouredAtMs() + SUSPECT_INTERVALS * table.beaconIntervalMs() * patience(nowMonoMs);
         if (suspicion.condemn(dueMs)) {
             queue.spread(Rumour.newBuilder().setDead(dead).build());
             conclude(members.get(id), nowMonoMs, events);
@@ -256,6 +267,10 @@ final class FailureDetector {
             member.setSuspected(suspected);
             events.add(new SuspicionChanged(member.identity(), suspected, silentMs));
         }
+    }
+
+    private int patience(long nowMonoMs) {
+        return Math.max(lag.patience(), alarms.patience(nowMonoMs));
     }
 
     private boolean isSilent(RemoteMember member, long nowMonoMs) {

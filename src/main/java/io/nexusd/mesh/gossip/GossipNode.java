@@ -14,6 +14,8 @@ import io.nexusd.mesh.gossip.MembershipEvent.Joined;
 import io.nexusd.mesh.gossip.MembershipEvent.Learned;
 import io.nexusd.mesh.gossip.MembershipEvent.Removed;
 import io.nexusd.mesh.gossip.MembershipEvent.Send;
+import io.nexusd.mesh.gossip.MembershipEvent.SuspicionChanged;
+import io.nexusd.model.FalseAlarms;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.RemovalReason;
@@ -38,6 +40,7 @@ final class GossipNode {
     private final RandomGenerator random;
     private final Confirmations.Waits waits;
     private final OwnLag lag = new OwnLag();
+    private final FalseAlarms alarms = new FalseAlarms();
     private final RumourQueue queue = new RumourQueue();
     private final Neighbourhood neighbourhood;
     private final Probes probes;
@@ -65,8 +68,8 @@ final class GossipNode {
         table = new MemberTable(members, self.id(), 0, 0);
         neighbourhood = new Neighbourhood(own, members);
         probes = new Probes(members, neighbourhood, queue, lag, random);
-        detector = new FailureDetector(own, members, table, neighbourhood, probes, queue, lag);
-        silentLinks = new SilentLinks(members, table, lag);
+        detector = new FailureDetector(own, members, table, neighbourhood, probes, queue, lag, alarms);
+        silentLinks = new SilentLinks(members, table, lag, alarms);
         plan = new NeighbourPlan(members, table, neighbourhood, detector);
         memberRumours = new MemberRumours(own, members, table, detector, queue);
         confirmations = new Confirmations(self.id(), members, queue, lag);
@@ -327,6 +330,8 @@ final class GossipNode {
                 onJoined(joined.peer(), nowMonoMs, events);
             } else if (event instanceof Removed removed) {
                 onRemoved(removed);
+            } else if (event instanceof SuspicionChanged changed && !changed.suspected() && members.isSparse()) {
+                alarms.add(changed.peer().id(), nowMonoMs);
             }
         }
         plan.review(nowMonoMs, events);

@@ -2,6 +2,7 @@ package io.nexusd.mesh.gossip;
 
 import io.nexusd.bus.Gossip;
 import io.nexusd.mesh.gossip.MembershipEvent.LinkSilent;
+import io.nexusd.model.FalseAlarms;
 import io.nexusd.model.NodeId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,13 +19,15 @@ final class SilentLinks {
     private final Members members;
     private final MemberTable table;
     private final OwnLag lag;
+    private final FalseAlarms alarms;
     /** Bounded by the dialer. */
     private final Map<NodeId, Long> silentMsByLink = new LinkedHashMap<>();
 
     private long reportMonoMs = Long.MIN_VALUE / 2;
 
-    SilentLinks(Members members, MemberTable table, OwnLag lag) {
+    SilentLinks(Members members, MemberTable table, OwnLag lag, FalseAlarms alarms) {
         this.lag = lag;
+        this.alarms = alarms;
         this.members = members;
         this.table = table;
     }
@@ -39,7 +42,7 @@ final class SilentLinks {
 
     void onReport(Gossip.LinksRead report, long nowMonoMs, List<MembershipEvent> events) {
         long stepMs = Math.min(nowMonoMs - reportMonoMs, table.beaconIntervalMs())
-                / (lag.isStarved() ? OwnLag.MAX_PATIENCE : 1);
+                / (lag.isStarved() ? OwnLag.MAX_PATIENCE : alarms.patience(nowMonoMs));
         reportMonoMs = nowMonoMs;
         silentMsByLink.replaceAll((id, silentMs) -> silentMs + stepMs);
         report.links().forEach(read -> silentMsByLink.put(read.id(), Math.min(read.agoMs(), stepMs)));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.bus.Gossip.LinksRead;
 import io.nexusd.bus.Links.PeerActive;
 import io.nexusd.mesh.gossip.MembershipEvent.LinkSilent;
+import io.nexusd.model.FalseAlarms;
 import io.nexusd.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ class SilentLinksTest {
 
     private final Members members = new Members(SELF);
     private final SilentLinks links =
-            new SilentLinks(members, new MemberTable(members, SELF, 1_000, 5_000), new OwnLag());
+            new SilentLinks(members, new MemberTable(members, SELF, 1_000, 5_000), new OwnLag(), new FalseAlarms());
     private final List<MembershipEvent> events = new ArrayList<>();
     private long nowMs;
 
