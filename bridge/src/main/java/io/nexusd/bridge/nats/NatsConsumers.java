@@ -63,7 +63,7 @@ final class NatsConsumers {
     private static final String MANY_FILTERS_SINCE = "2.10.0";
     private static final Pattern PENDING_LIMIT =
             Pattern.compile("max ack pending exceeds system limit of ([0-9]{1,9})");
-    private static final Pattern NUMBERED = Pattern.compile("(.+)--([0-9]{1,9})");
+    private static final Pattern NUMBERED = Pattern.compile("(.+)--[0-9]{1,9}");
     private static final int CHECK_MS = 100;
     /** So many checks take longer than an earlier request of this bridge can wait at the server. */
     private static final int MAX_CHECKS = (int) (NatsPulls.EXPIRY.toMillis() / CHECK_MS) + 10;
@@ -73,6 +73,7 @@ final class NatsConsumers {
     private final JetStreamManagement management;
     private final RouteSettings route;
     private final Memory memory;
+    private final String sharedName;
     private final SourceGroups groups;
     private final String stream;
     /** The consumers that the route had in the stream, in all meshes, the newest of a group last. */
@@ -86,6 +87,7 @@ final class NatsConsumers {
             throws IOException, JetStreamApiException, EngineException {
         this.route = route;
         this.memory = memory;
+        sharedName = wanted.shared();
         management = connection.jetStreamManagement();
         List<String> carried = route.topics().stream()
                 .filter(rule -> rule.to().isPresent())
@@ -165,7 +167,7 @@ final class NatsConsumers {
             throws IOException, JetStreamApiException {
         return management.getConsumerNames(ofStream).stream()
                 .filter(name -> isWantedGroup.test(groupOf(name)))
-                .sorted(Comparator.comparingInt(NatsConsumers::number))
+                .sorted(Comparator.comparingInt(this::number))
                 .toList();
     }
 
@@ -177,7 +179,7 @@ final class NatsConsumers {
         boolean isNew = memory.created == null;
         boolean beginsAtEnd = isNew && !memory.hasWaited && route.start() == Start.LATEST;
         List<String> predecessors =
-                groups.predecessors(related.stream().map(NatsConsumers::groupOf).toList(), beginsAtEnd);
+                groups.predecessors(related.stream().map(this::groupOf).toList(), beginsAtEnd);
         if (isNew && !predecessors.isEmpty()) {
             return succeed(predecessors);
         }
@@ -360,14 +362,15 @@ final class NatsConsumers {
         return idle < IDLE_CHECKS;
     }
 
-    private static int number(String name) {
-        Matcher matcher = NUMBERED.matcher(name);
-        return matcher.matches() ? Integer.parseInt(matcher.group(2)) : 1;
+    private int number(String name) {
+        String ofGroup = groupOf(name);
+        return name.equals(ofGroup) ? 1 : Integer.parseInt(name.substring(ofGroup.length() + "--".length()));
     }
 
-    private static String groupOf(String name) {
+    /** The name that a user has chosen may itself end like a number. */
+    private String groupOf(String name) {
         Matcher matcher = NUMBERED.matcher(name);
-        return matcher.matches() ? matcher.group(1) : name;
+        return !name.equals(sharedName) && matcher.matches() ? matcher.group(1) : name;
     }
 
     /** Creates a consumer, or applies changed settings to it. */

@@ -9,6 +9,7 @@ import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
 import io.nexusd.bridge.SourcePositions;
+import io.nexusd.bridge.model.SourceGroups;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.NatsServer;
 import java.io.IOException;
@@ -107,6 +108,17 @@ class NatsPositionsIT extends SourcePositions {
             assertReads(mesh("east"), "latest", "b", "c");
             assertThat(sharedConsumer().getInactiveThreshold()).isEqualTo(NatsConsumers.SHARED_LINGER);
         }
+    }
+
+    @Test
+    void shouldContinueAGroupWhoseNameEndsLikeTheNumberOfAConsumer() throws Exception {
+        SourceGroups group = SourceGroups.named("orders--2");
+        open(group, "latest").close();
+        write("a");
+        assertReads(group, "latest", "a");
+        write("b");
+
+        assertReads(group, "latest", "b");
     }
 
     private Connection endingAfter(int requests) {
