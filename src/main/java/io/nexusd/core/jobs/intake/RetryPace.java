@@ -3,16 +3,21 @@ package io.nexusd.core.jobs.intake;
 import io.nexusd.model.NodeId;
 
 /**
- * Decides when a note that a server has declined is repeated. The pause is a quarter of the time for which that server has been declining,
+ * Decides when a note that a server has declined is repeated. The pause is a tenth of the time for which that server has been declining,
  * so the end of a handover is noticed soon, and many sidecars do not overload a server that lags. Not thread-safe.
  */
 final class RetryPace {
     static final long SHORTEST_NS = 20_000_000L;
 
-    /** The time between two ticks. */
-    static final long LONGEST_NS = 1_000_000_000L;
+    /** Less than the time between two ticks, so that no tick comes too early. */
+    private static final long LONGEST_NS = 500_000_000L;
 
-    private static final int WAITED_PER_PAUSE = 4;
+    private static final long UNANSWERED_NS = 1_000_000_000L;
+
+    /** Longer than a handover. */
+    private static final long POLLED_NS = 2_000_000_000L;
+
+    private static final int WAITED_PER_PAUSE = 10;
 
     /** Null unless the last note was declined, or is a question. */
     private NodeId server;
@@ -28,7 +33,7 @@ final class RetryPace {
     /** A question is on its way. Another one would only wait behind it. */
     void onAsked(NodeId receiver, long nowNs) {
         onDeclined(receiver, nowNs);
-        dueNs = nowNs + LONGEST_NS;
+        dueNs = nowNs + UNANSWERED_NS;
         isUnanswered = true;
     }
 
@@ -51,6 +56,6 @@ final class RetryPace {
 
     /** Whether the wait is so young that the next tick would prolong it noticeably. */
     boolean needsPolls(long nowNs) {
-        return !isUnanswered && nowNs - sinceNs < LONGEST_NS;
+        return !isUnanswered && nowNs - sinceNs < POLLED_NS;
     }
 }

@@ -24,20 +24,23 @@ class RetryPaceTest {
             }
         }
 
-        assertThat(attemptsMs).startsWith(0L, 20L, 40L, 60L, 80L, 100L, 125L).hasSizeLessThan(40);
-        assertThat(attemptsMs.getLast() - attemptsMs.get(attemptsMs.size() - 2)).isEqualTo(1000);
+        assertThat(attemptsMs)
+                .startsWith(0L, 20L, 40L)
+                .containsSequence(200L, 220L, 242L)
+                .hasSizeLessThan(80);
+        assertThat(attemptsMs.getLast() - attemptsMs.get(attemptsMs.size() - 2)).isEqualTo(500);
     }
 
     @Test
     void shouldNotPauseForAnotherServerOrAfterProgress() {
         pace.onDeclined(SERVER, 0);
         pace.onDeclined(SERVER, 8000 * MS);
-        assertThat(pace.isDue(SERVER, 8500 * MS)).isFalse();
-        assertThat(pace.isDue(OTHER, 8500 * MS)).isTrue();
+        assertThat(pace.isDue(SERVER, 8400 * MS)).isFalse();
+        assertThat(pace.isDue(OTHER, 8400 * MS)).isTrue();
 
-        pace.onProgress(8500 * MS);
+        pace.onProgress(8400 * MS);
 
-        assertThat(pace.isDue(SERVER, 8500 * MS)).isTrue();
+        assertThat(pace.isDue(SERVER, 8400 * MS)).isTrue();
     }
 
     @Test
@@ -51,6 +54,6 @@ class RetryPaceTest {
 
         assertThat(pace.isDue(SERVER, 22 * MS)).isTrue();
         assertThat(pace.needsPolls(22 * MS)).isTrue();
-        assertThat(pace.needsPolls(1000 * MS)).isFalse();
+        assertThat(pace.needsPolls(2000 * MS)).isFalse();
     }
 }
