@@ -8,7 +8,7 @@ import java.util.SequencedMap;
  * accusation and new link silences further members. Times are monotonic milliseconds. Not thread-safe.
  */
 public final class FalseAlarms {
-    public static final int MAX_PATIENCE = 8;
+    static final int MAX_PATIENCE = 8;
 
     static final long MEMORY_MS = 30_000;
 

@@ -57,6 +57,23 @@ class StarvationSimulationTest {
         assertThat(Members.declaredDead(sim)).isEmpty();
     }
 
+    @Test
+    void shouldWaitLongerForASilentNodeAfterSeveralFalseAlarms() {
+        Simulation sim = sidecars(12, 8);
+        sim.run(ofSeconds(10));
+        for (int node = 3; node < 9; node++) {
+            sim.node(node).pause().endAfter(ofSeconds(6));
+            sim.run(ofSeconds(3));
+        }
+
+        sim.node(9).pause().endAfter(ofSeconds(15));
+        sim.run(ofSeconds(20));
+        assertThat(Members.declaredDead(sim)).isEmpty();
+
+        Members.awaitWhole(sim, Members.others(sim, sim.node(10).vanish()), ofSeconds(60));
+        assertThat(Members.declaredDead(sim)).containsExactly("n10");
+    }
+
     /** A whole mesh of three servers, and sidecars. */
     private static Simulation sidecars(int nodes, int fullMeshLimit) {
         Simulation sim = Members.machines(1, nodes, fullMeshLimit);
