@@ -50,6 +50,7 @@ public final class Submitter {
     /** It covers a failover, and ends before the default timeout of the clients. */
     static final long TIMEOUT_NS = 20_000_000_000L;
 
+    private static final long TICK_NS = 1_000_000_000L;
     private static final int NOTE_BYTES = 512 * 1024;
     /** The jobs of a key that was told to wait, in one note. */
     private static final int WAITING_JOBS = 32;
@@ -137,11 +138,10 @@ public final class Submitter {
             pace.onDeclined(receiver, nowNs);
         }
 
-        /** The answer of another node causes an advance by itself, and a tick is early enough for a timeout. */
-        boolean needsPolls() {
-            return sent.isEmpty() && asked.isEmpty()
-                    ? pace.needsPolls(peers.clock().nowNs())
-                    : receiver.equals(peers.self());
+        /** The answer to a note causes an advance by itself. */
+        boolean needsPolls(long nowNs) {
+            Item first = sent.isEmpty() ? items.element() : sent.getFirst();
+            return first.untilNs - nowNs <= TICK_NS || (sent.isEmpty() && asked.isEmpty() && pace.needsPolls(nowNs));
         }
 
         void rewind() {
@@ -372,10 +372,11 @@ public final class Submitter {
         return outboxes.isEmpty();
     }
 
-    /** Whether something may be due before the next tick. */
+    /** Whether something may be due before the next tick. A node that is not outranked elects holders itself, which needs further turns. */
     public boolean needsPolls() {
+        long nowNs = peers.clock().nowNs();
         for (Outbox outbox : outboxes.values()) {
-            if (outbox.needsPolls()) {
+            if (!peers.placement().isOutranked() || outbox.needsPolls(nowNs)) {
                 return true;
             }
         }
