@@ -105,6 +105,8 @@ class SparseSimulationTest {
                 .flatMap(Subscriber::events)
                 .allMatch(event ->
                         event instanceof SubscriptionEvent.Interrupted || event instanceof SubscriptionEvent.Resumed);
+        // An owner closes an idle segment after a minute, and tells the replica, which may be no neighbour any more.
+        sim.run(ofSeconds(60));
         awaitIdle();
     }
 
