@@ -215,7 +215,9 @@ class KafkaChangesIT {
         TwoMeshes.assertEachGetsEveryRecord(
                 directory, "engines.kafka: {type: kafka, servers: '" + kafka.address() + "'}", texts -> {
                     try (KafkaProducer<String, String> producer = kafka.producer()) {
-                        texts.forEach(text -> producer.send(new ProducerRecord<>("all.x", text)));
+                        for (String text : texts) {
+                            producer.send(new ProducerRecord<>("all.x", text)).get();
+                        }
                     }
                 });
     }
