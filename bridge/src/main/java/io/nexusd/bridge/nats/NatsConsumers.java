@@ -244,7 +244,7 @@ final class NatsConsumers {
         }
     }
 
-    /** Only an operator knows whether a mesh is gone for good, or its bridge is down and has yet to read the records. */
+    /** Only an operator knows whether a mesh no longer exists, or its bridge is down and has yet to read the records. */
     private void warnOfAbsentMeshes() throws IOException, JetStreamApiException {
         List<String> others = related.stream()
                 .filter(name -> !List.of(group, groups.shared()).contains(groupOf(name)))
