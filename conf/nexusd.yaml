@@ -73,7 +73,7 @@ mesh:
   # mesh.outbound-queue-bytes applies, and at most half of the memory limit.
   # Value: an integer from 1024 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   outbound-total-bytes: # 268435456
-  # In a sparse mesh, the time without use after which the link to a member that is no neighbour is closed.
+  # In a sparse mesh, the time without use after which a link that was opened on demand is closed.
   # Value: an integer from 100 to 86400000 or a time such as 30s, 10m or 2h.
   link-idle-ms: # 90000
 

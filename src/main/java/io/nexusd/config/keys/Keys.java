@@ -127,7 +127,7 @@ public final class Keys {
                     "mesh.link-idle-ms",
                     integer(100, 86_400_000),
                     "mesh.dialer",
-                    "In a sparse mesh, the time without use after which the link to a member that is no neighbour is closed.")
+                    "In a sparse mesh, the time without use after which a link that was opened on demand is closed.")
             .defaultsTo(90_000)
             .in("ms");
 

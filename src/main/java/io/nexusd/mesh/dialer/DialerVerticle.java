@@ -72,7 +72,7 @@ public final class DialerVerticle extends VerticleBase {
     private final InitialDialRound initialRound;
     private final DepartingPeers<Link> departing = new DepartingPeers<>();
 
-    private final LinkPlan plan = new LinkPlan();
+    private final LinkPlan plan;
     private final MeshContact contact;
     private final SidecarWarnings sidecarWarnings = new SidecarWarnings();
     private Links.Isolation isolation = Links.Isolation.NONE;
@@ -101,6 +101,7 @@ public final class DialerVerticle extends VerticleBase {
         this.settings = settings;
         this.self = self;
         this.meters = meters;
+        plan = new LinkPlan(settings.node().role());
         contact = new MeshContact(
                 settings.node().role() == Settings.Role.SIDECAR
                         && settings.node().placement() == Settings.Placement.RANKED,

@@ -7,6 +7,7 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Settings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -20,13 +21,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The links of a sparse mesh: where each node answers, which ones are to be dialed, and which links are idle. A neighbour is always dialed.
- * Any other member is dialed when something waits for it, and after a failure until it answers, so that the router learns of its return.
+ * The links of a sparse mesh: where each node answers, which ones are to be dialed, and which links are idle. Links to neighbours, and
+ * between a sidecar and the servers, are always open. Any other member is dialed when something waits for it, and after a failure until it answers, so that the router learns of its return.
  * Times are monotonic milliseconds. Does no I/O. Not thread-safe.
  */
 final class LinkPlan {
     /** A message that all members want must not start a thousand handshakes at once. Neighbours do not wait for a turn. */
     static final int MAX_DIALS = 64;
+
+    /** Up to this number of servers, their links cost a sidecar no more than those to its neighbours. */
+    static final int MAX_KEPT_SERVERS = 8;
 
     private static final int MAX_STRANGERS = 1024;
     private static final long FIRST_RETRY_MS = 250;
@@ -67,9 +71,15 @@ final class LinkPlan {
     /** Nodes that are about to become members, or have just ceased to be. */
     private final Map<NodeId, Node> strangers = BoundedMap.leastRecentlyUsed(MAX_STRANGERS);
 
+    private final Set<NodeId> servers = new HashSet<>();
     private final Set<NodeId> wanted = new LinkedHashSet<>();
     private final Set<NodeId> dialing = new HashSet<>();
+    private final boolean isServer;
     private Gossip.Neighbours neighbours = Gossip.Neighbours.ALL;
+
+    LinkPlan(Settings.Role role) {
+        isServer = role == Settings.Role.SERVER;
+    }
 
     boolean isSparse() {
         return neighbours.sparse();
@@ -77,6 +87,17 @@ final class LinkPlan {
 
     boolean isLasting(NodeId id) {
         return neighbours.contains(id);
+    }
+
+    /**
+     * Whether a link stays open without use. Servers own the jobs of all sidecars, so the first burst of jobs would otherwise wait until each
+     * server has opened links to all of them.
+     */
+    private boolean isKept(NodeId id) {
+        return isLasting(id)
+                || (isMember(id)
+                        && servers.contains(id) != isServer
+                        && servers.size() + (isServer ? 1 : 0) <= MAX_KEPT_SERVERS);
     }
 
     boolean isMember(NodeId id) {
@@ -92,7 +113,7 @@ final class LinkPlan {
         if (changed.sparse()) {
             changed.ids().forEach(this::want);
             members.forEach((id, member) -> {
-                if (member.isBroken) {
+                if (member.isBroken || isKept(id)) {
                     want(id);
                 }
             });
@@ -146,7 +167,10 @@ final class LinkPlan {
         // The router has heard of no failure of this member.
         node.isBroken = false;
         node.stated = node.stated.isEmpty() ? List.of(peer.mesh()) : node.stated;
-        if (isLasting(peer.id())) {
+        if (peer.isServer()) {
+            servers.add(peer.id());
+        }
+        if (isKept(peer.id())) {
             want(peer.id());
         }
     }
@@ -154,6 +178,7 @@ final class LinkPlan {
     /** A member was removed, and its link is closed. */
     void onDown(NodeId id) {
         members.remove(id);
+        servers.remove(id);
         strangers.remove(id);
         wanted.remove(id);
     }
@@ -257,7 +282,7 @@ final class LinkPlan {
             node.activity = activity;
             node.usedMs = nowMs;
         }
-        boolean isIdle = !isLasting(id) && nowMs - node.usedMs >= idleMs;
+        boolean isIdle = !isKept(id) && nowMs - node.usedMs >= idleMs;
         node.isLinked = !isIdle;
         node.closedMs = isIdle ? nowMs : node.closedMs;
         return isIdle;

@@ -192,7 +192,7 @@ final class MemberLinks implements PeerChannel.Demand {
         return linked.future();
     }
 
-    /** Whether the link to a member was opened on demand, and nothing waits for it. */
+    /** Whether a member is no neighbour, and nothing waits for its link. */
     boolean mayRest(NodeId id) {
         return !plan.isLasting(id) && plan.isMember(id) && !isBusy(id);
     }

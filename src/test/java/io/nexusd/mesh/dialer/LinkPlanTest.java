@@ -7,9 +7,13 @@ import io.nexusd.bus.Links;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Settings;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LinkPlanTest {
     private static final NodeId NEAR = new NodeId("n0");
@@ -24,7 +28,7 @@ class LinkPlanTest {
 
     /** A plan with members {@code n0} and following, of which only the first is a neighbour. */
     static LinkPlan sparse(int members) {
-        LinkPlan plan = new LinkPlan();
+        LinkPlan plan = new LinkPlan(Settings.Role.SIDECAR);
         plan.setNeighbours(new Gossip.Neighbours(true, Set.of(NEAR)));
         for (int i = 0; i < members; i++) {
             plan.onUp(new NodeIdentity(new NodeId("n" + i), "c", "", endpoint(i), 0, 2, "", 0));
@@ -45,6 +49,34 @@ class LinkPlanTest {
         plan.want(FAR);
         assertThat(plan.takeDue(0)).containsExactly(new LinkPlan.Dial(FAR, endpoint(1)));
         assertThat(plan.takeDue(60_000)).isEmpty();
+    }
+
+    private static NodeIdentity member(int index, Settings.Role role) {
+        return new NodeIdentity(new NodeId("n" + index), "c", "", endpoint(index), 0, 2, "", 0).withRole(role, false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SERVER, SIDECAR", "SIDECAR, SERVER"})
+    void shouldKeepTheLinksBetweenServersAndSidecarsOpenFromTheStart(Settings.Role own, Settings.Role other) {
+        LinkPlan ofRole = new LinkPlan(own);
+        ofRole.setNeighbours(new Gossip.Neighbours(true, Set.of()));
+        ofRole.onUp(member(0, own));
+        ofRole.onUp(member(1, other));
+
+        assertThat(ofRole.takeDue(0)).containsExactly(new LinkPlan.Dial(FAR, endpoint(1)));
+        ofRole.onLinked(FAR, endpoint(1), 0);
+        assertThat(ofRole.closesIdle(FAR, 0, false, IDLE_MS, 10 * IDLE_MS)).isFalse();
+    }
+
+    @Test
+    void shouldOpenTheLinksToManyServersOnDemand() {
+        IntStream.rangeClosed(1_000, 1_000 + LinkPlan.MAX_KEPT_SERVERS)
+                .forEach(index -> plan.onUp(member(index, Settings.Role.SERVER)));
+        linkAll(0);
+        NodeId server = new NodeId("n1000");
+
+        assertThat(plan.closesIdle(server, 0, false, IDLE_MS, IDLE_MS)).isTrue();
+        assertThat(plan.takeDue(2 * IDLE_MS)).isEmpty();
     }
 
     @Test

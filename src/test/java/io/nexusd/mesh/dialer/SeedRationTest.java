@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.model.NodeId;
 import java.util.ArrayList;
+import io.nexusd.model.Settings;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
@@ -14,7 +15,7 @@ class SeedRationTest {
     private final AddressBook book =
             new AddressBook(new DialSchedule(3, 1_000, 60_000, new SplittableRandom(1)), 60_000);
     private final SeedRation ration = new SeedRation(new SplittableRandom(1));
-    private LinkPlan plan = new LinkPlan();
+    private LinkPlan plan = new LinkPlan(Settings.Role.SIDECAR);
 
     private void configure(int addresses) {
         book.replaceAll(
