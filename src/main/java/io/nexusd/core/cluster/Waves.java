@@ -89,8 +89,7 @@ public final class Waves {
      * @return the members that get the question; those of a wave are all that are reachable
      */
     public Collection<NodeId> ask(Collection<NodeId> members, Note question, Predicate<NodeId> isAwaited) {
-        long distant = members.stream().filter(id -> !peers.isNeighbour(id)).count();
-        if (distant <= 1 || (distant <= Echo.MAX_DIRECT && 2 * members.size() <= peers.size())) {
+        if (areFew(members)) {
             members.forEach(id -> peers.send(id, question));
             return members;
         }
@@ -100,6 +99,12 @@ public final class Waves {
         flood(content);
         asking.put(lastId, new Asking(content, all, isAwaited, peers.clock().nowNs()));
         return all;
+    }
+
+    /** Whether a note to each of these members costs less than a flood. */
+    private boolean areFew(Collection<NodeId> members) {
+        long distant = members.stream().filter(id -> !peers.isNeighbour(id)).count();
+        return distant <= 1 || (distant <= Echo.MAX_DIRECT && 2 * members.size() <= peers.size());
     }
 
     /**
@@ -132,6 +137,15 @@ public final class Waves {
             flood(note);
         } else {
             peers.members().forEach(member -> peers.send(member, note));
+        }
+    }
+
+    /** The same for a note that only some members need. The others get it too, unless that takes a flood. */
+    public void tell(Collection<NodeId> concerned, Note note) {
+        if (peers.isSparse() && areFew(concerned)) {
+            concerned.forEach(member -> peers.send(member, note));
+        } else {
+            tell(note);
         }
     }
 

@@ -12,6 +12,7 @@ import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Status;
 import io.nexusd.proto.notes.Wire.Status.Occasion;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -133,8 +134,9 @@ final class OriginNews {
     }
 
     private static Set<String> union(Set<String> topics, Set<String> further) {
-        topics.addAll(further);
-        return topics;
+        Set<String> all = new LinkedHashSet<>(topics);
+        all.addAll(further);
+        return all;
     }
 
     private Note news(Map<Origin, Set<String>> news) {

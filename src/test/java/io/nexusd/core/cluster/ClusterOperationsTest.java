@@ -75,35 +75,67 @@ class ClusterOperationsTest {
         assertThat(sent).containsExactly(new Sent(NEAR, news(3, true)));
     }
 
-    @Test
-    void shouldRelayChangesThatCanWaitOnceBetweenTwoTicksOrWithAnUrgentOne() {
-        becomeSparse();
-        for (long revision = 1; revision <= 3; revision++) {
+    private void relayInBatches(long... revisions) {
+        for (long revision : revisions) {
             spread.relayInBatches(FAR, revision, news(revision, true));
             spread.flush();
         }
-        assertThat(sent).containsExactly(new Sent(NEAR, news(1, true)));
+    }
 
+    @Test
+    void shouldRelayALoneChangeAtOnceAndThoseThatFollowOnceToEachNeighbourInTurn() {
+        peers.setNeighbours(new Gossip.Neighbours(true, Set.of(NEAR, FAR)));
+        relayInBatches(1, 2, 3);
+        assertThat(sent).containsExactly(new Sent(FAR, news(1, true)), new Sent(NEAR, news(1, true)));
+
+        sent.clear();
+        for (int tick = 0; tick < Spread.TURNS; tick++) {
+            int before = sent.size();
+            spread.tick();
+            assertThat(sent).hasSizeLessThanOrEqualTo(before + 1);
+        }
+        assertThat(sent).containsExactlyInAnyOrder(new Sent(FAR, news(3, true)), new Sent(NEAR, news(3, true)));
+
+        sent.clear();
         spread.tick();
-        spread.flush();
-        spread.relayInBatches(FAR, 5L, news(5, true));
+        relayInBatches(4);
+        assertThat(sent).containsExactly(new Sent(FAR, news(4, true)), new Sent(NEAR, news(4, true)));
+    }
+
+    @Test
+    void shouldSendTheBatchesWithAnUrgentChange() {
+        becomeSparse();
+        relayInBatches(1, 5);
         spread.relay(FAR, 4L);
         spread.flush();
+        for (int tick = 0; tick < Spread.TURNS; tick++) {
+            spread.tick();
+        }
 
-        assertThat(sent).extracting(Sent::note).containsExactly(news(1, true), news(3, true), news(5, true));
+        assertThat(sent).extracting(Sent::note).containsExactly(news(1, true), news(5, true));
     }
 
     @Test
     void shouldHoldBackNoChangeInADrain() {
         becomeSparse();
-        spread.relay(FAR, 1L);
-        spread.flush();
-        spread.relayInBatches(FAR, 2L, news(2, true));
+        relayInBatches(1, 2);
 
         peers.onDraining(SELF);
         spread.flush();
 
         assertThat(sent).extracting(Sent::note).containsExactly(news(1, true), news(2, true));
+    }
+
+    @Test
+    void shouldTellOnlyTheConcernedMembersOfASparseMeshAndAllOfAFullOne() {
+        Note note = Note.newBuilder().setSessionsWait(true).build();
+        peers.waves().tell(List.of(FAR), note);
+        assertThat(sent).containsExactly(new Sent(NEAR, note), new Sent(FAR, note));
+
+        sent.clear();
+        becomeSparse();
+        peers.waves().tell(List.of(FAR), note);
+        assertThat(sent).containsExactly(new Sent(FAR, note));
     }
 
     @Test

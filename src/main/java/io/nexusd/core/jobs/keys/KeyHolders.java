@@ -546,8 +546,10 @@ public final class KeyHolders {
         return claim.isReady && disk.isOn() && !keepersOf(claim).equals(claim.holder.getKeepersList());
     }
 
+    /** Sidecars have keys only if one of them is the holder. Otherwise the answer to their next submission tells them in time. */
     private void announce(KeyClaim claim) {
-        peers.waves().tell(note(claim, KeyNote.newBuilder()));
+        List<NodeId> concerned = peers.placement().isSidecar(claim.node) ? peers.members() : electorate(claim);
+        peers.waves().tell(concerned, note(claim, KeyNote.newBuilder()));
     }
 
     private void inquire(KeyClaim claim) {
