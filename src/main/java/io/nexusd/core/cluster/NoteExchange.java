@@ -44,6 +44,9 @@ public final class NoteExchange {
     private static final long POLL_MS = 20;
     private static final long TICK_MS = 1000;
 
+    /** The time between two calls of {@link Protocol#tick}. */
+    public static final long TICK_NS = TICK_MS * 1_000_000;
+
     /** One of the protocols. */
     public interface Protocol {
         /** Gets every note, and ignores the kinds of other protocols. */

@@ -7,7 +7,7 @@ import io.nexusd.model.NodeId;
  * so the end of a handover is noticed soon, and many sidecars do not overload a server that lags. Not thread-safe.
  */
 final class RetryPace {
-    static final long SHORTEST_NS = 20_000_000L;
+    private static final long SHORTEST_NS = 20_000_000L;
 
     /** Less than the time between two ticks, so that no tick comes too early. */
     private static final long LONGEST_NS = 500_000_000L;
@@ -19,35 +19,72 @@ final class RetryPace {
 
     private static final int WAITED_PER_PAUSE = 10;
 
+    /** Whether the last note has only asked a server for the key owner. */
+    private enum Question {
+        NONE,
+        UNANSWERED,
+        ANSWERED
+    }
+
     /** Null unless the last note was declined, or is a question. */
     private NodeId server;
 
     private long sinceNs;
     private long dueNs;
-    private boolean isUnanswered;
+    private long pausedUntilNs;
+    private Question question = Question.NONE;
 
     RetryPace(long nowNs) {
         sinceNs = nowNs;
+        pausedUntilNs = nowNs;
     }
 
     /** A question is on its way. Another one would only wait behind it. */
     void onAsked(NodeId receiver, long nowNs) {
-        onDeclined(receiver, nowNs);
+        backOff(receiver, nowNs);
         dueNs = nowNs + UNANSWERED_NS;
-        isUnanswered = true;
+        question = Question.UNANSWERED;
+    }
+
+    /** A server has answered without verdicts. */
+    void onAnswered(NodeId receiver, long nowNs) {
+        if (question != Question.NONE) {
+            backOff(receiver, nowNs);
+            question = Question.ANSWERED;
+        }
+    }
+
+    /** The node that takes the jobs is known. */
+    void onFound(long nowNs) {
+        if (question != Question.NONE) {
+            onProgress(nowNs);
+        }
     }
 
     void onDeclined(NodeId receiver, long nowNs) {
+        backOff(receiver, nowNs);
+        pause(nowNs);
+    }
+
+    private void backOff(NodeId receiver, long nowNs) {
         sinceNs = receiver.equals(server) ? sinceNs : nowNs;
         server = receiver;
         dueNs = nowNs + Math.clamp((nowNs - sinceNs) / WAITED_PER_PAUSE, SHORTEST_NS, LONGEST_NS);
-        isUnanswered = false;
     }
 
     void onProgress(long nowNs) {
         server = null;
         sinceNs = nowNs;
-        isUnanswered = false;
+        question = Question.NONE;
+    }
+
+    /** Holds back the notes to all servers for the shortest pause. */
+    void pause(long nowNs) {
+        pausedUntilNs = nowNs + SHORTEST_NS;
+    }
+
+    boolean isPaused(long nowNs) {
+        return pausedUntilNs - nowNs > 0;
     }
 
     boolean isDue(NodeId receiver, long nowNs) {
@@ -56,6 +93,6 @@ final class RetryPace {
 
     /** Whether the wait is so young that the next tick would prolong it noticeably. */
     boolean needsPolls(long nowNs) {
-        return !isUnanswered && nowNs - sinceNs < POLLED_NS;
+        return question != Question.UNANSWERED && nowNs - sinceNs < POLLED_NS;
     }
 }

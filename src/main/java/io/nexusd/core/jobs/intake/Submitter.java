@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs.intake;
 
+import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.Digests;
 import io.nexusd.core.jobs.context.JobPost;
@@ -50,7 +51,6 @@ public final class Submitter {
     /** It covers a failover, and ends before the default timeout of the clients. */
     static final long TIMEOUT_NS = 20_000_000_000L;
 
-    private static final long TICK_NS = 1_000_000_000L;
     private static final int NOTE_BYTES = 512 * 1024;
     /** The jobs of a key that was told to wait, in one note. */
     private static final int WAITING_JOBS = 32;
@@ -112,11 +112,7 @@ public final class Submitter {
 
         private NodeId receiver;
         private long serial;
-        private long retryNs = peers.clock().nowNs();
-        private final RetryPace pace = new RetryPace(retryNs);
-
-        /** Whether the last note has only asked a server for the holder. */
-        private boolean isSeeking;
+        private final RetryPace pace = new RetryPace(peers.clock().nowNs());
 
         /** What a server has last said of the holder. */
         private String problem = "";
@@ -133,15 +129,13 @@ public final class Submitter {
         }
 
         void onDeclined() {
-            long nowNs = peers.clock().nowNs();
-            retryNs = nowNs + RetryPace.SHORTEST_NS;
-            pace.onDeclined(receiver, nowNs);
+            pace.onDeclined(receiver, peers.clock().nowNs());
         }
 
         /** The answer to a note causes an advance by itself. */
         boolean needsPolls(long nowNs) {
             Item first = sent.isEmpty() ? items.element() : sent.getFirst();
-            return first.untilNs - nowNs <= TICK_NS || (sent.isEmpty() && asked.isEmpty() && pace.needsPolls(nowNs));
+            return first.untilNs - nowNs <= NoteExchange.TICK_NS || (sent.isEmpty() && asked.isEmpty() && pace.needsPolls(nowNs));
         }
 
         void rewind() {
@@ -224,8 +218,8 @@ public final class Submitter {
                     onVerdicts(outbox, note.getVerdicts());
                 } else if (!outbox.asked.isEmpty()) {
                     onPromises(outbox, note.getVerdicts());
-                } else if (outbox.isSeeking) {
-                    outbox.pace.onDeclined(from, peers.clock().nowNs());
+                } else {
+                    outbox.pace.onAnswered(from, peers.clock().nowNs());
                 }
             }
         }
@@ -308,7 +302,9 @@ public final class Submitter {
             long nowNs = peers.clock().nowNs();
             // The holder answers, so the wait is backpressure and no failure.
             outbox.items.forEach(item -> item.untilNs = nowNs + TIMEOUT_NS);
-            outbox.retryNs = again.size() == sent.size() ? nowNs + RetryPace.SHORTEST_NS : nowNs;
+            if (again.size() == sent.size()) {
+                outbox.pace.pause(nowNs);
+            }
         }
     }
 
@@ -408,7 +404,7 @@ public final class Submitter {
         }
         outbox.rewind();
         expire(outbox, nowNs);
-        if (outbox.items.isEmpty() || outbox.retryNs - nowNs > 0) {
+        if (outbox.items.isEmpty() || outbox.pace.isPaused(nowNs)) {
             return;
         }
         String name = outbox.lane.name();
@@ -419,10 +415,7 @@ public final class Submitter {
                 ? holders.find(holders.claim(name))
                 : outbox.owner.choose(outbox.items.element().sequence, () -> ++sequence);
         if (receiver.isPresent()) {
-            if (outbox.isSeeking) {
-                outbox.isSeeking = false;
-                outbox.pace.onProgress(nowNs);
-            }
+            outbox.pace.onFound(nowNs);
             sendNext(outbox, receiver.get());
         } else if (outbox.lane.isKeyed() && peers.placement().isOutranked()) {
             seekHolder(outbox, nowNs);
@@ -436,7 +429,6 @@ public final class Submitter {
                 .filter(server -> outbox.pace.isDue(server, nowNs))
                 .ifPresent(server -> {
                     send(outbox, server, List.of(), false);
-                    outbox.isSeeking = true;
                     outbox.pace.onAsked(server, nowNs);
                 });
     }

@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs.store;
 
 import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.jobs.groups.GroupChanges;
 import io.nexusd.core.jobs.store.Job.State;
 import java.util.Collection;
@@ -17,8 +18,6 @@ import java.util.TreeSet;
  * thread-safe.
  */
 final class IdleJobs {
-    private static final long TICK_NS = 1_000_000_000L;
-
     private final MeshClock clock;
     private final JobStore store;
     private final Room room;
@@ -68,7 +67,7 @@ final class IdleJobs {
 
     /** {@link OrderedChoice} reads a retry up to two seconds before it is due. */
     private boolean isDueSoon(Job job) {
-        return job.dueNs - clock.nowNs() <= (job.order == null ? TICK_NS : 2 * TICK_NS);
+        return job.dueNs - clock.nowNs() <= (job.order == null ? 1 : 2) * NoteExchange.TICK_NS;
     }
 
     /** A blocked job that stayed would have the retry before it read again at once. */

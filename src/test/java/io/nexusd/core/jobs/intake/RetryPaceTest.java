@@ -50,7 +50,7 @@ class RetryPaceTest {
         assertThat(pace.isDue(SERVER, 1000 * MS)).isTrue();
         assertThat(pace.needsPolls(MS)).isFalse();
 
-        pace.onDeclined(SERVER, 2 * MS);
+        pace.onAnswered(SERVER, 2 * MS);
 
         assertThat(pace.isDue(SERVER, 22 * MS)).isTrue();
         assertThat(pace.needsPolls(22 * MS)).isTrue();
