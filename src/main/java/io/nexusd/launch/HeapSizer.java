@@ -45,7 +45,7 @@ final class HeapSizer {
     /** G1 is shrunk for at most one part of the time in this many. */
     private static final int SHRINK_TIME_DIVISOR = 12;
 
-    /** The serial collector returns 0, 10, 40 and 100% of what it could in successive full collections. */
+    /** With {@code ShrinkHeapInSteps}, the serial collector returns 0, 10, 40 and 100% of what it could in successive full collections. */
     private static final int SHRINK_STEPS = 4;
 
     private static final String MIN_FREE = "MinHeapFreeRatio";

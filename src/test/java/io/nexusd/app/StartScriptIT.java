@@ -41,7 +41,7 @@ class StartScriptIT {
     @Test
     void shouldStartWithASmallHeapAndTheSerialCollector() {
         assertThat(start("NEXUSD_JAVA_OPTS=-XX:+PrintCommandLineFlags"))
-                .contains("+UseSerialGC", "InitialHeapSize=" + (24 << 20));
+                .contains("+UseSerialGC", "InitialHeapSize=" + (24 << 20), "-XX:-ShrinkHeapInSteps");
     }
 
     @ParameterizedTest

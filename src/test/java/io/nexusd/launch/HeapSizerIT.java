@@ -19,9 +19,9 @@ class HeapSizerIT {
     /** G1 as the choice of the JVM, with an initial heap of 512 MiB. */
     private static final String LARGE_HOST = "-XX:+AlwaysActAsServerClassMachine -XX:MaxRAM=32g";
 
-    private record Sizes(long firstMib, long loadedMib, long idleMib) {}
+    private record Sizes(long firstMib, long loadedMib, long idleMib, long collectionsToShrink) {}
 
-    /** Prints the MiB of the heap after the first adjustments, after much garbage, and when idle. */
+    /** Prints the MiB of the heap after the first adjustments, after much garbage, and when idle; then the full collections of that last step. */
     static final class Program {
         private Program() {}
 
@@ -46,9 +46,10 @@ class HeapSizerIT {
                 Reference.reachabilityFence(kept);
             }
             long loadedMib = Runtime.getRuntime().totalMemory() >> 20;
+            long before = fullCollections();
             sizer.ifPresent(HeapSizer::shrink);
-            System.out.println(
-                    firstMib + " " + loadedMib + " " + (Runtime.getRuntime().totalMemory() >> 20));
+            long idleMib = Runtime.getRuntime().totalMemory() >> 20;
+            System.out.println(firstMib + " " + loadedMib + " " + idleMib + " " + (fullCollections() - before));
         }
     }
 
@@ -63,18 +64,18 @@ class HeapSizerIT {
             for (int mib : new int[] {0, 64, 12, 12}) {
                 KEPT.add(new byte[mib << 20]);
                 KEPT.removeIf(array -> array.length < 64 << 20);
-                long before = collections();
+                long before = fullCollections();
                 sizer.collectPromoted();
-                System.out.println(collections() - before);
+                System.out.println(fullCollections() - before);
             }
         }
+    }
 
-        private static long collections() {
-            return ManagementFactory.getGarbageCollectorMXBeans().stream()
-                    .filter(collector -> collector.getName().equals("MarkSweepCompact"))
-                    .mapToLong(GarbageCollectorMXBean::getCollectionCount)
-                    .sum();
-        }
+    private static long fullCollections() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .filter(collector -> collector.getName().equals("MarkSweepCompact"))
+                .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                .sum();
     }
 
     /** Prints the MiB of the heap after 600 MiB have passed through a queue of 64 MiB, so that each array was promoted. */
@@ -117,6 +118,14 @@ class HeapSizerIT {
     }
 
     @Test
+    void shouldShrinkInOneCollectionWithTheOptionOfTheStartScript() {
+        Sizes sizes = run("-XX:+UseSerialGC -Xms24m -Xmx1g -XX:-ShrinkHeapInSteps");
+
+        assertThat(sizes.idleMib()).isLessThan(48);
+        assertThat(sizes.collectionsToShrink()).isOne();
+    }
+
+    @Test
     void shouldNotTakeTheCollectionsOfAStartForLoad() {
         assertThat(run("-XX:+UseSerialGC -Xms24m -Xmx1g -DcollectsAtStart=true").firstMib())
                 .isLessThan(48);
@@ -136,10 +145,10 @@ class HeapSizerIT {
     }
 
     private static Sizes run(String options) {
-        List<Long> mib = Stream.of(output(options, Program.class).split(" ", -1))
+        List<Long> figures = Stream.of(output(options, Program.class).split(" ", -1))
                 .map(Long::valueOf)
                 .toList();
-        return new Sizes(mib.get(0), mib.get(1), mib.get(2));
+        return new Sizes(figures.get(0), figures.get(1), figures.get(2), figures.get(3));
     }
 
     private static String output(String options, Class<?> program) {

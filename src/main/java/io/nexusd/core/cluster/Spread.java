@@ -83,7 +83,8 @@ public final class Spread<K, C> {
             unrelayed.merge(key, change, merge);
         } else {
             for (int each = 0; each < TURNS; each++) {
-                batches.computeIfAbsent(each, first -> new BoundedMap<>(maxKeys)).merge(key, change, merge);
+                batches.computeIfAbsent(each, first -> new BoundedMap<>(maxKeys))
+                        .merge(key, change, merge);
             }
         }
         ticksSinceChange = 0;

@@ -3,8 +3,8 @@ package io.nexusd.mesh.dialer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.model.NodeId;
-import java.util.ArrayList;
 import io.nexusd.model.Settings;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;

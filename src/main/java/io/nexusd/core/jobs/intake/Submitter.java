@@ -135,7 +135,8 @@ public final class Submitter {
         /** The answer to a note causes an advance by itself. */
         boolean needsPolls(long nowNs) {
             Item first = sent.isEmpty() ? items.element() : sent.getFirst();
-            return first.untilNs - nowNs <= NoteExchange.TICK_NS || (sent.isEmpty() && asked.isEmpty() && pace.needsPolls(nowNs));
+            return first.untilNs - nowNs <= NoteExchange.TICK_NS
+                    || (sent.isEmpty() && asked.isEmpty() && pace.needsPolls(nowNs));
         }
 
         void rewind() {
