@@ -44,6 +44,29 @@ class CheckerSimulationTest {
         return sim;
     }
 
+    /** The sidecar cannot learn that the disk of the server has the jobs, and reports them as lost. */
+    @Test
+    void shouldAcceptTheErrorOfASidecarWhoseOnlyServerCannotReadItsJobs() {
+        Simulation sim = new Simulation(1, 2).declare("workers", "jobs/#");
+        sim.node(0).set("data.dir", "data");
+        sim.node(1).set("node.role", "sidecar");
+        sim.up();
+        sim.publisher(0).publish("jobs/mail", 3).awaitConfirmed();
+        Fault failure = sim.node(0).breakDisk(true);
+        sim.run(ofSeconds(65));
+        sim.node(0).stop();
+        sim.node(0).start();
+        sim.run(ofSeconds(1));
+
+        sim.node(1).stop();
+
+        assertThat(sim.node(1).log()).anyMatch(line -> line.contains("no member has taken over what=jobs count=3"));
+        failure.end();
+        sim.run(Checker.SETTLE);
+        sim.worker("workers", "jobs/#", 0);
+        sim.checkNothingLost();
+    }
+
     /** The snapshot has the job as it was before the move, and a third server knows that this predecessor has ended. */
     @Test
     void shouldCountASuccessorAsDestroyedWhenASnapshotBringsBackItsPredecessor() {

@@ -25,18 +25,28 @@ final class DrainCauses {
         return daemon.stopNs != Timeline.OPEN
                 && (reach.hasDrainedAlone(daemon)
                         || lacksRoom(daemon)
-                        // It could never read the jobs of its last process.
-                        || timeline.any(
-                                span -> span.kind == Kind.DISK
-                                        && span.touches(daemon.ip)
-                                        && span.fromNs <= daemon.startNs,
-                                daemon.endNs - SECOND,
-                                daemon.endNs)
+                        || hasUnreadJobs(daemon, daemon.endNs)
+                        || hasOnlyUnreadHeirs(daemon)
                         // Logs and sessions leave after the last deliveries, which may take two thirds of the time.
                         || (daemon.endNs - daemon.stopNs > DRAIN_NS - SECOND
                                 && reach.isAloneFrom(daemon.stopNs + DRAIN_NS * 6 / 10, daemon))
                         || timeline.any(span -> span.kind == Kind.SLOW, daemon.stopNs + DRAIN_NS / 2, daemon.endNs)
                         || reach.hasLostItsHeir(daemon));
+    }
+
+    /** Whether the disk of a daemon has failed from its start until a time, so that it could never read the jobs of its last process. */
+    private boolean hasUnreadJobs(Daemon daemon, long atNs) {
+        return timeline.any(
+                span -> span.kind == Kind.DISK && span.touches(daemon.ip) && span.fromNs <= daemon.startNs,
+                atNs - SECOND,
+                atNs);
+    }
+
+    /** A node takes no job of a segment that it has yet to read. {@link LossRule} still requires that its disk has these jobs. */
+    private boolean hasOnlyUnreadHeirs(Daemon drained) {
+        return daemons.stream()
+                .filter(other -> reach.isSuccessor(other, drained, drained.stopNs))
+                .allMatch(heir -> hasUnreadJobs(heir, drained.endNs));
     }
 
     /** Whether the open jobs exceeded the backlogs of the daemons that stayed in reach. */
