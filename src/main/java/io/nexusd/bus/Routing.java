@@ -202,6 +202,8 @@ public final class Routing {
             UNAVAILABLE,
             /** A second node, or the mesh, is missing. The publish had no effect, so it may be repeated. */
             POSTPONED,
+            /** Its publisher has reached its rate. */
+            LIMITED,
             /** It requires a job, and no group of workers wants it. */
             NO_GROUP,
             /** The rules of a server deny it, which this sidecar did not have yet. */

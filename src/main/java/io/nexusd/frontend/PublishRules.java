@@ -27,7 +27,7 @@ public final class PublishRules {
             case INVALID -> new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, refusal.text());
             case TOO_LARGE -> new GrpcStatusException(GrpcStatus.RESOURCE_EXHAUSTED, refusal.text());
             case DENIED -> new GrpcStatusException(GrpcStatus.PERMISSION_DENIED, refusal.text());
-            case LIMITED -> GrpcStatusException.overQuota(refusal.text());
+            case LIMITED, LIMITED_IN_ORDER -> GrpcStatusException.overQuota(refusal.text());
         };
     }
 
@@ -36,6 +36,7 @@ public final class PublishRules {
         String text = refused.reason();
         return switch (refused.cause()) {
             case NO_ROOM -> new GrpcStatusException(GrpcStatus.RESOURCE_EXHAUSTED, text);
+            case LIMITED -> GrpcStatusException.overQuota(text);
             case NO_GROUP -> new GrpcStatusException(GrpcStatus.FAILED_PRECONDITION, text);
             case DENIED -> new GrpcStatusException(GrpcStatus.PERMISSION_DENIED, text);
             case POSTPONED, SHUT_OUT -> new GrpcStatusException(GrpcStatus.UNAVAILABLE, text, RefusalCode.POSTPONED);

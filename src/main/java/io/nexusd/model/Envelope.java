@@ -18,7 +18,7 @@ import java.util.Map;
  * @param publishedNs approximate time of the publish on the same clock, or {@link #UNKNOWN}
  * @param encoded the cached encoded form, or {@link EncodedForm#NONE}. It has no information beyond the other components
  * @param number its number in the log of its source, 0 for none. Numbers ascend with the clock of the mesh
- * @param sender known for a retained message, one with a deduplication id, and one whose publisher has a limit for jobs
+ * @param sender known for a retained message, one with a deduplication id or an order key, and one whose publisher has a limit for jobs
  */
 public record Envelope(
         String messageId,

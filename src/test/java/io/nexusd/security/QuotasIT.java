@@ -3,12 +3,14 @@ package io.nexusd.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.nexusd.client.Collector;
 import io.nexusd.client.ForeignClient;
 import io.nexusd.client.ForeignSubscription;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.proto.sidecar.PublishRequest;
@@ -30,6 +32,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -44,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 class QuotasIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final HttpClient HTTP = http1();
+    private static final String BEHIND = "an earlier job with this order key was refused";
     private static final String RULES = """
             rules:
               - {who: ["*"], allow: [publish, subscribe], topics: ["#"]}
@@ -51,7 +55,7 @@ class QuotasIT {
               - {who: [connector], limits: {connections: 2}}
               - {who: [subscriber], limits: {subscriptions: 2}}
               - {who: [holder], limits: {held-bytes: 256K}}
-              - {who: [publisher], limits: {publish-rate: 5}}
+              - {who: [publisher, orderer], limits: {publish-rate: 5}}
             """;
 
     @TempDir
@@ -61,7 +65,7 @@ class QuotasIT {
 
     @BeforeAll
     static void start() throws IOException {
-        String tokens = Stream.of("free", "connector", "subscriber", "publisher", "holder", "later")
+        String tokens = Stream.of("free", "connector", "subscriber", "publisher", "orderer", "holder", "later")
                 .map(name -> name + ": [" + TokenFile.hash("nxd_" + name) + "]\n")
                 .collect(Collectors.joining());
         daemon = LiveFile.alone(dir.resolve("nexusd.yaml"), FreePort.tcp(), FreePort.tcp(), FreePort.tcp())
@@ -155,6 +159,34 @@ class QuotasIT {
     }
 
     @Test
+    void shouldNotLetTheOrderedJobsOfAPrincipalOvertakeOneAboveItsRate() {
+        SubscribeRequest worker = SubscribeRequest.newBuilder()
+                .addTopics("ordered")
+                .setGroup("workers")
+                .setAckMode(AckMode.ACK_EXPLICIT)
+                .build();
+        try (var _ = as("free").subscribe(worker)) {
+            List<String> refusals = stream("orderer", 100, QuotasIT::orderedJob).values().stream()
+                    .filter(response -> !response.getSuccess())
+                    .map(PublishResponse::getErrorMessage)
+                    .toList();
+
+            assertThat(refusals.getFirst()).contains("5 messages a second").doesNotContain(BEHIND);
+            assertThat(refusals).anyMatch(text -> text.contains(BEHIND));
+            assertThat(as("free").publish(orderedJob(100)).getSuccess()).isTrue();
+        }
+        await().atMost(LIMIT).until(() -> daemon.metric("nexusd_active_subscriptions") == 0);
+    }
+
+    private static PublishRequest orderedJob(int number) {
+        return PublishRequest.newBuilder()
+                .setTopic("ordered")
+                .setPayload(ByteString.copyFromUtf8("job " + number))
+                .putHeaders(JobHeaders.ORDER_KEY, "key")
+                .build();
+    }
+
+    @Test
     void shouldLimitWhatAllSubscriptionsOfAPrincipalHold() {
         int count = 200;
         SubscribeRequest stalled = SubscribeRequest.newBuilder()
@@ -225,10 +257,17 @@ class QuotasIT {
     }
 
     private static Collector<PublishResponse> stream(String principal, int count) {
+        return stream(
+                principal,
+                count,
+                _ -> PublishRequest.newBuilder().setTopic("rate").build());
+    }
+
+    private static Collector<PublishResponse> stream(String principal, int count, IntFunction<PublishRequest> request) {
         Collector<PublishResponse> responses = new Collector<>();
         var requests = as(principal).publishStream(responses);
         for (int i = 0; i < count; i++) {
-            requests.onNext(PublishRequest.newBuilder().setTopic("rate").build());
+            requests.onNext(request.apply(i));
         }
         responses.awaitValues(count);
         requests.onCompleted();

@@ -98,15 +98,17 @@ final class PublishRights {
         return waitNs;
     }
 
-    /** The refusal of a caller whose message {@link #count} has refused. */
-    PublishRefusal tooFast(Caller caller) {
+    /** The text for a caller whose message {@link #count} has refused. */
+    String tooFast(Caller caller) {
         select(caller);
-        return new PublishRefusal(PublishRefusal.Reason.LIMITED, last.tooFast.text());
+        return last.tooFast.text();
     }
 
     /** Returns a message with its sender, if that matters. */
     Envelope attributed(Caller caller, Envelope message) {
-        boolean matters = message.retain() || message.headers().containsKey(JobHeaders.DEDUP_ID);
+        boolean matters = message.retain()
+                || message.headers().containsKey(JobHeaders.DEDUP_ID)
+                || message.headers().containsKey(JobHeaders.ORDER_KEY);
         if (!areLimited()) {
             return matters ? message.sentBy(access.get().sender(caller)) : message;
         }

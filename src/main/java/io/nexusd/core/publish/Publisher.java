@@ -59,7 +59,7 @@ public final class Publisher {
     /** As {@link #refusal(Caller, Publication)}, and counts the message against the rate of its publisher. */
     public Optional<PublishRefusal> admit(Caller caller, Publication request) {
         Optional<PublishRefusal> refusal = refusal(caller, request);
-        return refusal.isEmpty() && pace(caller, 0) == Usage.REFUSED ? Optional.of(tooFast(caller)) : refusal;
+        return refusal.isEmpty() && pace(caller, 0) == Usage.REFUSED ? Optional.of(tooFast(caller, request)) : refusal;
     }
 
     /**
@@ -72,8 +72,12 @@ public final class Publisher {
     }
 
     /** The refusal of a message that {@link #pace} has refused. */
-    public PublishRefusal tooFast(Caller caller) {
-        return rights.tooFast(caller);
+    public PublishRefusal tooFast(Caller caller, Publication request) {
+        return new PublishRefusal(
+                request.headers().containsKey(JobHeaders.ORDER_KEY)
+                        ? PublishRefusal.Reason.LIMITED_IN_ORDER
+                        : PublishRefusal.Reason.LIMITED,
+                rights.tooFast(caller));
     }
 
     /** As {@link #refusal(Caller, Publication)}, for a dead letter. Its headers were judged by the rights of the first publisher. */

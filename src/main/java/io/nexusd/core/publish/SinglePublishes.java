@@ -39,12 +39,17 @@ public final class SinglePublishes {
     /**
      * Publishes an admitted message. Fails if the router does not answer.
      *
+     * @param refusal the result of {@link #admit}, if the router is to refuse the message
      * @param waitMs the longest wait for receipts; 0 for none
      */
-    public Future<Outcome> publish(Caller caller, Publication publication, int waitMs) {
+    public Future<Outcome> publish(
+            Caller caller, Publication publication, Optional<PublishRefusal> refusal, int waitMs) {
         unsettled++;
         return publisher
-                .acceptOne(caller, publication, message -> route(message, waitMs))
+                .acceptOne(
+                        caller,
+                        publication,
+                        message -> route(refusal.map(due -> due.mark(message)).orElse(message), waitMs))
                 .andThen(routed -> unsettled--);
     }
 

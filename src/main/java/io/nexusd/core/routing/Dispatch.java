@@ -244,6 +244,10 @@ final class Dispatch {
         if (shutOut.isPresent()) {
             return Optional.of(new Refused(index, shutOut.get(), Refused.Cause.SHUT_OUT));
         }
+        Optional<String> excess = accepted.sender().excess();
+        if (excess.isPresent()) {
+            return Optional.of(new Refused(index, excess.get(), Refused.Cause.LIMITED));
+        }
         Optional<String> full = fullSessions.apply(accepted);
         if (full.isPresent()) {
             return Optional.of(new Refused(index, full.get(), Refused.Cause.NO_ROOM));

@@ -4,6 +4,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.core.publish.Publication;
 import io.nexusd.core.publish.PublishCoalescer;
+import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.frontend.PublishRules;
 import io.nexusd.proto.sidecar.WaitFor;
@@ -41,13 +42,17 @@ final class PublishIntake {
                 burst.admits(publication.headers().size())
                         ? PublishRules.problemWithWait(waitFor, waitTimeoutMs)
                         : Optional.of(PublishRules.tooManyHeaders());
-        if (problem.isEmpty()) {
-            problem = publisher.admit(caller, publication).map(PublishRules::status);
-        }
         if (problem.isPresent()) {
             return problem;
         }
-        publisher.accept(caller, publication, burst.nowMs(), burst.nowNs(), burst);
+        Optional<PublishRefusal> refusal = publisher.admit(caller, publication);
+        if (refusal.isPresent() && refusal.get().skipsRouter()) {
+            return refusal.map(PublishRules::status);
+        }
+        Publisher.Accepted accepted = refusal.isEmpty()
+                ? burst
+                : (message, span) -> burst.accept(refusal.get().mark(message), span);
+        publisher.accept(caller, publication, burst.nowMs(), burst.nowNs(), accepted);
         if (waitFor == WaitFor.WAIT_DELIVERED_VALUE) {
             burst.awaitReceipts(PublishRules.waitMs(waitTimeoutMs));
         }

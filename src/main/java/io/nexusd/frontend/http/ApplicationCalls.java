@@ -7,6 +7,7 @@ import io.nexusd.bus.Routing.OverflowCount;
 import io.nexusd.bus.Routing.Published;
 import io.nexusd.codec.BoundedResponse;
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.core.publish.SinglePublishes;
 import io.nexusd.frontend.PublishRules;
 import io.nexusd.frontend.SidecarQueries;
@@ -49,15 +50,19 @@ public final class ApplicationCalls {
     Future<JsonObject> publish(Caller caller, HttpPublish request) {
         Optional<GrpcStatusException> problem = request.message().headers().size() > PublishRules.MAX_HEADERS
                 ? Optional.of(PublishRules.tooManyHeaders())
-                : PublishRules.problemWithTimeout(request.waitTimeoutMs())
-                        .or(() -> publishes.admit(caller, request.message()).map(PublishRules::status));
+                : PublishRules.problemWithTimeout(request.waitTimeoutMs());
         if (problem.isPresent()) {
             return Future.failedFuture(problem.get());
+        }
+        Optional<PublishRefusal> refusal = publishes.admit(caller, request.message());
+        if (refusal.isPresent() && refusal.get().skipsRouter()) {
+            return Future.failedFuture(PublishRules.status(refusal.get()));
         }
         return publishes
                 .publish(
                         caller,
                         request.message(),
+                        refusal,
                         request.awaitsReceipts() ? PublishRules.waitMs(request.waitTimeoutMs()) : 0)
                 .recover(e -> unavailable(StatusTexts.NOT_READY))
                 .compose(outcome -> outcome.published().refused().isEmpty()

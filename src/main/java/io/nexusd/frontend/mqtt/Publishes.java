@@ -115,11 +115,9 @@ final class Publishes {
                 packet.fixedHeader().isRetain(),
                 header.properties(),
                 session.filters().hasNoLocal() || connection.wire().dialect().isBridge() ? session.sender() : "");
-        Optional<PublishRefusal> refusal = node.refusal(connection.caller(), publication);
-        if (refusal.isEmpty()) {
-            refusal = pace();
-        }
-        if (refusal.isPresent()) {
+        Optional<PublishRefusal> refusal =
+                node.refusal(connection.caller(), publication).or(() -> pace(publication));
+        if (refusal.isPresent() && refusal.get().skipsRouter()) {
             refuse(id, qos, publication.topic(), refusal.get());
             return;
         }
@@ -137,9 +135,8 @@ final class Publishes {
                         System.currentTimeMillis(),
                         System.nanoTime(),
                         (message, span) -> onAccepted(
-                                (message.retain() || qos > 0) && !hasAnswer(qos)
-                                        ? message.sentBy(message.sender().with(Sender.Retaining.IF_POSSIBLE))
-                                        : message,
+                                withRetaining(
+                                        refusal.map(due -> due.mark(message)).orElse(message), qos),
                                 span));
         // A retained message is committed apart from the sessions, and its packet id must not precede it.
         if (qos == 2 && session.journal().isOn() && !publication.retain()) {
@@ -148,11 +145,17 @@ final class Publishes {
         }
     }
 
+    private Envelope withRetaining(Envelope message, int qos) {
+        return (message.retain() || qos > 0) && !hasAnswer(qos)
+                ? message.sentBy(message.sender().with(Sender.Retaining.IF_POSSIBLE))
+                : message;
+    }
+
     /** Stops reading while the principal is above its rate. A refusal would close most connections, so it is the last resort. */
-    private Optional<PublishRefusal> pace() {
+    private Optional<PublishRefusal> pace(PlainPublication publication) {
         long waitNs = node.publisher().pace(connection.caller(), MAX_RATE_WAIT_NS);
         if (waitNs == Usage.REFUSED) {
-            return Optional.of(node.publisher().tooFast(connection.caller()));
+            return Optional.of(node.publisher().tooFast(connection.caller(), publication));
         }
         if (waitNs > 0) {
             connection.wire().pause(Wire.Pause.RATE);

@@ -47,7 +47,7 @@ enum Reason {
     static Reason of(PublishRefusal refusal) {
         return switch (refusal.reason()) {
             case INVALID -> INVALID_TOPIC;
-            case TOO_LARGE, LIMITED -> QUOTA_EXCEEDED;
+            case TOO_LARGE, LIMITED, LIMITED_IN_ORDER -> QUOTA_EXCEEDED;
             case DENIED -> NOT_AUTHORIZED;
         };
     }

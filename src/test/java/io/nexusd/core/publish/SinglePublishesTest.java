@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -51,6 +52,7 @@ class SinglePublishesTest {
                 answers.add(publishes.publish(
                         Caller.anonymous("", true),
                         new PlainPublication("a", Bytes.EMPTY, "", false, String.valueOf(i), 0, Map.of()),
+                        Optional.empty(),
                         i % 3 == 2 ? 5_000 : 0));
             }
             Future.all(answers)

@@ -82,7 +82,7 @@ final class MessagePublisher {
             case INVALID -> new ApiException(400, refusal.text());
             case TOO_LARGE -> new ApiException(413, refusal.text());
             case DENIED -> new ApiException(403, refusal.text());
-            case LIMITED -> new ApiException(429, refusal.text());
+            case LIMITED, LIMITED_IN_ORDER -> new ApiException(429, refusal.text());
         };
     }
 
