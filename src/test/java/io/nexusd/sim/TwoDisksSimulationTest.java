@@ -159,6 +159,37 @@ class TwoDisksSimulationTest {
         }
     }
 
+    /** Restarts the first server with jobs that it cannot read yet, and lets some seconds pass. */
+    private SimNode restartedWithUnreadJobs(int servers) {
+        mesh(1, servers).up().publisher(0).publish("j/a", 10).awaitConfirmed();
+        SimNode server = sim.node(0);
+        server.kill();
+        server.disk().setFailingSelects(true);
+        server.start();
+        sim.run(ofSeconds(10));
+        return server;
+    }
+
+    @Test
+    void shouldHoldUpARolloutUntilARestartedServerHasReadItsJobs() {
+        SimNode server = restartedWithUnreadJobs(2);
+        assertThat(server.isReady()).isFalse();
+
+        server.disk().setFailingSelects(false);
+        sim.run(ofSeconds(2));
+
+        assertThat(server.isReady()).isTrue();
+    }
+
+    @Test
+    void shouldBecomeReadyWithUnreadJobsSoonIfAloneAndOtherwiseAfterHalfAMinute() {
+        assertThat(restartedWithUnreadJobs(1).isReady()).isTrue();
+
+        SimNode server = restartedWithUnreadJobs(2);
+        sim.run(ofSeconds(22));
+        assertThat(server.isReady()).isTrue();
+    }
+
     @Test
     void shouldRestoreTheSecondCopyAfterEachLoss() {
         mesh(2, 3).up();

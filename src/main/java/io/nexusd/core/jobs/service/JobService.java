@@ -56,6 +56,9 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     private static final long READ_WAIT_NS = 2_000_000_000L;
 
+    /** A rollout stops the next server when this one is ready, and this one cannot take over the jobs that it has yet to read. */
+    private static final long READ_WAIT_IN_MESH_NS = 30_000_000_000L;
+
     private static final String NOT_JOINED =
             "this node has not joined its mesh, and jobs.min-copies is 2; publish again later, or check its peers and the network";
 
@@ -230,10 +233,16 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     /** Completes when the stored jobs are counted, or when a backlog is too large to keep the node unready for that. */
     private Future<Void> whenRead() {
-        long untilNs = peers.clock().nowNs() + READ_WAIT_NS;
+        long startedNs = peers.clock().nowNs();
         return notes.when(() -> !node.replication().reader().isScanning()
-                        || peers.clock().nowNs() - untilNs >= 0)
+                        || peers.clock().nowNs() - startedNs >= readWaitNs())
                 .onSuccess(v -> meters.update(node, rules.backlogBytes()));
+    }
+
+    private long readWaitNs() {
+        boolean mayBeSuccessor =
+                !peers.joining().isSettled(false) || peers.members().stream().anyMatch(peers.placement()::hasDisk);
+        return mayBeSuccessor && !disk.isFailing() ? READ_WAIT_IN_MESH_NS : READ_WAIT_NS;
     }
 
     /** Adds a member of the groups with these shared filters. */
