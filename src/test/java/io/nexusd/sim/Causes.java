@@ -273,7 +273,18 @@ final class Causes {
                         && (reach.isJoining(daemon, late.origin, late.sentNs)
                                 || reach.isJoining(late.origin, daemon, late.answeredNs)));
         return late.origin != early.origin
-                && (precedesLink || timeline.any(delays, late.sentNs - Checker.SETTLE.toNanos(), arrivalNs));
+                && (precedesLink || waitsOnLoneDisk(late, early) || timeline.any(delays, late.sentNs - Checker.SETTLE.toNanos(), arrivalNs));
+    }
+
+    /** Whether only the disk of a killed server had a message when its publisher sent a later one. */
+    private boolean waitsOnLoneDisk(Publication late, Publication early) {
+        return sim.hasDisks()
+                && late.origin.wasKilled()
+                && late.origin.endNs <= early.sentNs
+                && daemons.stream()
+                        .noneMatch(other -> other != late.origin
+                                && other.startNs <= late.origin.endNs
+                                && other.endNs > late.answeredNs);
     }
 
     /** Whether a fault keeps a subscriber from a daemon that has inherited the log of an origin. */

@@ -67,6 +67,32 @@ class CheckerSimulationTest {
         sim.checkNothingLost();
     }
 
+    @Test
+    void shouldLetAPublisherOvertakeWhatALoneServerKeepsOnItsDisk() {
+        Simulation sim = Visits.mesh(1, 2).up();
+        sim.node(0).stop();
+        MqttSubscriber device = new MqttSubscriber(sim, "m", sim.select(1));
+        sim.await("its session", device::isSubscribed);
+        device.leave(ofSeconds(60));
+        sim.run(ofSeconds(1));
+        sim.node(1).kill();
+        sim.node(0).start();
+        Publisher publisher = sim.publisher(0, 1).publish("m", 1).awaitConfirmed();
+        sim.run(ofSeconds(3));
+        sim.node(0).kill();
+        sim.run(ofSeconds(6));
+        sim.node(1).start();
+        publisher.publish("m", 1).awaitConfirmed();
+        sim.node(0).start();
+
+        sim.await("both messages", () -> device.arrivals.size() == 2);
+
+        assertThat(device.arrivals)
+                .extracting(arrival -> arrival.what())
+                .containsExactlyElementsOf(publisher.publications().reversed());
+        sim.checkNothingLost();
+    }
+
     /** The snapshot has the job as it was before the move, and a third server knows that this predecessor has ended. */
     @Test
     void shouldCountASuccessorAsDestroyedWhenASnapshotBringsBackItsPredecessor() {
