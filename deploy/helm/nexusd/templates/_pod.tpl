@@ -150,7 +150,7 @@
             timeoutSeconds: 3
             failureThreshold: 3
             terminationGracePeriodSeconds: 5
-          # Ready means listening and not draining. It does not depend on peers.
+          # Ready means listening, done with reading the stored jobs, and not draining. It needs no peer.
           readinessProbe:
             httpGet:
               path: /readyz
