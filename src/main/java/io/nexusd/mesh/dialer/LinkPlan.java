@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * The links of a sparse mesh: where each node answers, which ones are to be dialed, and which links are idle. Links to neighbours, and
- * between a sidecar and the servers, are always open. Any other member is dialed when something waits for it, and after a failure until it answers, so that the router learns of its return.
- * Times are monotonic milliseconds. Does no I/O. Not thread-safe.
+ * between a sidecar and the servers, are always open. Any other member is dialed when something waits for it, and after a failure until it
+ * answers, so that the router learns of its return. Times are monotonic milliseconds. Does no I/O. Not thread-safe.
  */
 final class LinkPlan {
     /** A message that all members want must not start a thousand handshakes at once. Neighbours do not wait for a turn. */
