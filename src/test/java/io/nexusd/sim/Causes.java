@@ -273,7 +273,9 @@ final class Causes {
                         && (reach.isJoining(daemon, late.origin, late.sentNs)
                                 || reach.isJoining(late.origin, daemon, late.answeredNs)));
         return late.origin != early.origin
-                && (precedesLink || waitsOnLoneDisk(late, early) || timeline.any(delays, late.sentNs - Checker.SETTLE.toNanos(), arrivalNs));
+                && (precedesLink
+                        || waitsOnLoneDisk(late, early)
+                        || timeline.any(delays, late.sentNs - Checker.SETTLE.toNanos(), arrivalNs));
     }
 
     /** Whether only the disk of a killed server had a message when its publisher sent a later one. */
